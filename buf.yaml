@@ -11,6 +11,8 @@ lint:
   ignore: [proto/google, proto/grpc]
 breaking:
   use: [FILE]
+  # 0.7.0 has no go_package. Whoever generated Go from it named the packages with M flags, which still win.
+  except: [FILE_SAME_GO_PACKAGE]
   # Spoken between nodes only, which agree on a version when they connect.
   ignore: [proto/converge/peer]
   ignore_only:

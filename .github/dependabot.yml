@@ -1,6 +1,7 @@
 # Proposes updates in groups, of versions that are at least a week old.
 # docs/internals/releasing.md#update-dependencies says what to generate again before you merge one.
 # scripts/trace-recorders is left out: its versions are those that made the recordings in test/recordings.
+# So is test/console/firefox-driver: later versions cannot drive Debian's Firefox.
 version: 2
 
 updates:

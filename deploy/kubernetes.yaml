@@ -7,6 +7,7 @@
 #
 # Keep one replica: a second one would be a separate ledger behind the same Service.
 #
+# For a cluster of three nodes, see docs/operations/cluster.md.
 # For several servers, keep the ledger in PostgreSQL (docs/operations/postgres.md), and change this:
 #   - Make the StatefulSet a Deployment, without serviceName and volumeClaimTemplates, and raise replicas.
 #   - Add a volume named data, with "emptyDir: {}".

@@ -53,7 +53,7 @@ function answer(originalMessages, abortSignal) {
 const chatId = crypto.randomUUID();
 /** @type {import("ai").UIMessage[]} */
 const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "What do ferns like?" }] }];
-// The last message that the page has whole, never a partial answer: see docs/guide/ai-sdk.md for how onFinish moves it on.
+// The last message that the page has whole, never a partial answer: see docs/reference/ai-sdk-streams.md for how onFinish moves it on.
 const lastWhole = messages.at(-1);
 const transport = new DefaultChatTransport({
   api: "http://localhost/api/chat",

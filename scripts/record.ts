@@ -10,6 +10,7 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
+import type { Entry } from "../src/gen/converge/context/v1/context_pb.ts";
 import { contextsBelow } from "../test/recordings/recordings.ts";
 import { builtExecutable } from "../test/support/built-executable.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
@@ -29,9 +30,17 @@ async function recordTraces(): Promise<void> {
     await using server = await startServerProcess({ executable });
     const { chat = shop.chat, ...facts } = await run({ name, server, env });
     const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "");
-    const halves = [...contexts.keys()].filter((id) => id.endsWith(`/${chat}`));
+    const halves =
+      chat === null ? latestTrace(contexts) : [...contexts.keys()].filter((id) => id.endsWith(`/${chat}`));
     const context = halves.find((id) => !id.startsWith("otel/")) ?? halves[0];
     if (context === undefined) throw new Error(`${name} has not sent the chat`);
     await saveIfChanged({ scenario, name }, { head: { context, ...facts }, contexts });
   }
+}
+
+/** Of a chat without an id, the trace of the last request has the longest history. */
+function latestTrace(contexts: ReadonlyMap<string, readonly Entry[]>): string[] {
+  const timeOf = (id: string): bigint => contexts.get(id)?.at(-1)?.appendedAtNs ?? 0n;
+  const traces = [...contexts.keys()].filter((id) => id.startsWith("otel/traces/"));
+  return traces.sort((one, other) => Number(timeOf(one) - timeOf(other))).slice(-1);
 }

@@ -9,6 +9,7 @@
 
 import { installCondaPeers, installPgvector } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, hasRerankPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
+import { installFirefoxDriver } from "./steps/firefox-peer.ts";
 import { buildGoPrograms, oldestGo } from "./steps/go-programs.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
 import { writesBytecode } from "./steps/pytest.ts";
@@ -21,6 +22,8 @@ interface Peer {
   /** A command that succeeds once the package is there. */
   readonly probe: readonly string[];
 }
+
+const isForRelease = process.argv.includes("--release");
 
 const peers: readonly Peer[] = [
   { debianPackage: "busybox", probe: ["busybox", "true"] },
@@ -47,6 +50,11 @@ const peers: readonly Peer[] = [
   { debianPackage: "pgbouncer", probe: ["pgbouncer", "--version"] },
   { debianPackage: "postgresql", probe: ["sh", "-c", "ls /usr/lib/postgresql/*/bin/initdb"] },
   { debianPackage: "prometheus", probe: ["promtool", "--version"] },
+  { debianPackage: "protoc-gen-go", probe: ["protoc-gen-go", "--version"] },
+  {
+    debianPackage: "golang-google-genproto-dev",
+    probe: ["test", "-d", "/usr/share/gocode/src/google.golang.org/genproto"],
+  },
   { debianPackage: "protobuf-compiler-grpc", probe: ["sh", "-c", "command -v grpc_python_plugin"] },
   { debianPackage: "python3-grpcio", probe: ["/usr/bin/python3", "-c", "import grpc"] },
   { debianPackage: "python3-hpack", probe: ["/usr/bin/python3", "-c", "import hpack"] },
@@ -59,6 +67,7 @@ const peers: readonly Peer[] = [
   { debianPackage: "wget", probe: ["wget", "--version"] },
   { debianPackage: "wrk", probe: ["sh", "-c", "command -v wrk"] },
   { debianPackage: "zsh", probe: ["zsh", "--version"] },
+  ...(isForRelease ? [{ debianPackage: "firefox-esr", probe: ["firefox-esr", "--version"] }] : []),
 ];
 
 // Package managers leave a core idle.
@@ -91,11 +100,12 @@ process.exit(missing.length === 0 ? 0 : 1);
 
 /** Installs the peers that need none of Debian's packages, and returns those that are still missing. */
 async function installOutsideDebian(): Promise<string[]> {
-  const names = (await installCondaPeers(process.argv.includes("--release"))).map(
+  const names = (await installCondaPeers(isForRelease)).map(
     (name) => `${name} (from conda-forge, by micromamba)`,
   );
   if (!(await installPgvector())) names.push("pgvector (from conda-forge, by micromamba)");
   if (!(await installRuntimes())) names.push("workerd, deno and next (from npm)");
+  if (isForRelease && !(await installFirefoxDriver())) names.push("the Playwright for Firefox (from npm)");
   return names;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Puts the ledger through a working day of real applications, and compares it with the truth: see docs/internals/working-day.md.
+ * Puts the ledger through a working day of real applications, and compares it with the truth: see docs/internals/contributing.md.
  * Ends with 1 after a difference, and with 2 if it cannot begin.
  *
  * @module

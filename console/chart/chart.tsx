@@ -6,12 +6,8 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { count } from "../shell/format.ts";
-import { type Period, periodName } from "./periods.ts";
-
-export interface Bar extends Period {
-  readonly value: number;
-}
+import { count, localTime, timeZone } from "../shell/format.ts";
+import { type Bar, type Period, periodName, periodOf, unitOf } from "./periods.ts";
 
 interface ChartProps {
   /** Oldest first, with a bar of 0 for each empty period: see `periodsOf`. */
@@ -22,9 +18,8 @@ interface ChartProps {
 }
 
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
-const day = new Intl.DateTimeFormat("en", { month: "short", day: "numeric", timeZone: "UTC" });
-const month = new Intl.DateTimeFormat("en", { month: "short", year: "numeric", timeZone: "UTC" });
-const dayMs = 86_400_000;
+const day = new Intl.DateTimeFormat("en", { month: "short", day: "numeric" });
+const month = new Intl.DateTimeFormat("en", { month: "short", year: "numeric" });
 const ticksMax = 5;
 
 export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
@@ -43,8 +38,8 @@ export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
         {shown ? <strong>{barName(shown)}</strong> : <span>{daysOf(bars)}</span>}
       </p>
       <div class="chart-scale" aria-hidden="true">
-        <span>{high > 0 && compact.format(high)}</span>
-        <span>{compact.format(low)}</span>
+        <span>{high > 0 && scaleMark(high)}</span>
+        <span>{scaleMark(low)}</span>
       </div>
       <div
         class="chart-bars"
@@ -92,20 +87,29 @@ export function Chart({ bars, name, onPick }: ChartProps): JSX.Element {
   );
 }
 
+/** Returns `1.2M`. The bars have the exact values. */
+export function scaleMark(value: number): string {
+  return compact.format(value);
+}
+
 function barName(bar: Bar): string {
-  return `${periodName(bar)}: ${count(bar.value)}`;
+  return `${periodName(bar)}: ${count(bar.digits ?? bar.value)}`;
 }
 
 /** Ticks of hours and minutes do not tell the day. */
 function daysOf(bars: readonly Bar[]): string {
   const [first, last] = [bars[0], bars.at(-1)];
-  if (first === undefined || last === undefined || first.toMs - first.fromMs >= dayMs) return "";
-  return `${day.formatRange(first.fromMs, last.fromMs)}, UTC`;
+  if (first === undefined || last === undefined || !["minute", "hour"].includes(unitOf(first)))
+    return timeZone;
+  return `${day.formatRange(first.fromMs, last.fromMs)}, ${timeZone}`;
 }
 
-function tickName({ fromMs, toMs }: Period): string {
-  if (toMs - fromMs >= 28 * dayMs) return month.format(fromMs);
-  return fromMs % dayMs === 0 ? day.format(fromMs) : new Date(fromMs).toISOString().slice(11, 16);
+function tickName(bar: Period): string {
+  const { fromMs } = bar;
+  if (unitOf(bar) === "month") return month.format(fromMs);
+  return periodOf(fromMs, "day").fromMs === fromMs
+    ? day.format(fromMs)
+    : localTime(new Date(fromMs)).slice(11, 16);
 }
 
 export function moveFocus(event: KeyboardEvent): void {

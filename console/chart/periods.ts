@@ -1,8 +1,10 @@
 /**
- * The minutes, hours, days, weeks and months of a chart, in UTC like every time in the console.
+ * The minutes, hours, days, weeks and months of a chart, in the reader's zone.
  *
  * @module
  */
+
+import { localTime } from "../shell/format.ts";
 
 export const timeUnits = ["minute", "hour", "day", "week", "month"] as const;
 export type TimeUnit = (typeof timeUnits)[number];
@@ -11,6 +13,12 @@ export type TimeUnit = (typeof timeUnits)[number];
 export interface Period {
   readonly fromMs: number;
   readonly toMs: number;
+}
+
+export interface Bar extends Period {
+  readonly value: number;
+  /** The value with more digits than a number holds. */
+  readonly digits?: `${number}`;
 }
 
 const dayMs = 86_400_000;
@@ -22,17 +30,27 @@ export const unitMs: Readonly<Record<TimeUnit, number>> = {
   week: 7 * dayMs,
   month: 31 * dayMs,
 };
-const firstMondayMs = 4 * dayMs;
 
 /** Returns the period that contains a time. A week begins on Monday. */
 export function periodOf(timeMs: number, unit: TimeUnit): Period {
-  if (unit === "month") {
-    const [year, month] = [new Date(timeMs).getUTCFullYear(), new Date(timeMs).getUTCMonth()];
-    return { fromMs: Date.UTC(year, month), toMs: Date.UTC(year, month + 1) };
+  const date = new Date(timeMs);
+  if (unit === "minute" || unit === "hour") {
+    const lengthMs = unitMs[unit];
+    const offsetMs = -Math.trunc(date.getTimezoneOffset()) * 60_000;
+    const fromMs = Math.floor((timeMs + offsetMs) / lengthMs) * lengthMs - offsetMs;
+    return { fromMs, toMs: fromMs + lengthMs };
   }
-  const [lengthMs, originMs] = [unitMs[unit], unit === "week" ? firstMondayMs : 0];
-  const fromMs = Math.floor((timeMs - originMs) / lengthMs) * lengthMs + originMs;
-  return { fromMs, toMs: fromMs + lengthMs };
+  const [year, month] = [date.getFullYear(), date.getMonth()];
+  const midnight = (months: number, day: number): number => new Date(year, month + months, day).getTime();
+  if (unit === "month") return { fromMs: midnight(0, 1), toMs: midnight(1, 1) };
+  const [first, days] =
+    unit === "week" ? [date.getDate() - ((date.getDay() + 6) % 7), 7] : [date.getDate(), 1];
+  return { fromMs: midnight(0, first), toMs: midnight(0, first + days) };
+}
+
+/** Returns the unit of which a period is one. A day may have 23 or 25 hours. */
+export function unitOf({ fromMs, toMs }: Period): TimeUnit {
+  return timeUnits.find((unit) => toMs - fromMs < 2 * unitMs[unit]) ?? "month";
 }
 
 /** Returns all periods that overlap a range, oldest first. */
@@ -48,12 +66,9 @@ export function unitFor({ fromMs, toMs }: Period, periodsMax: number): TimeUnit 
   return timeUnits.find((unit) => toMs - fromMs <= periodsMax * unitMs[unit]) ?? "month";
 }
 
-/** Returns `2026-12`, `2026-12-24`, `2026-12-21 to 2026-12-27` or `2026-12-24 18:00Z`. */
-export function periodName({ fromMs, toMs }: Period): string {
-  const [from, lengthMs] = [new Date(fromMs).toISOString(), toMs - fromMs];
-  if (lengthMs < dayMs || fromMs % dayMs !== 0) return `${from.slice(0, 10)} ${from.slice(11, 16)}Z`;
-  if (lengthMs === dayMs) return from.slice(0, 10);
-  const month = periodOf(fromMs, "month");
-  if (month.fromMs === fromMs && month.toMs === toMs) return from.slice(0, 7);
-  return `${from.slice(0, 10)} to ${new Date(toMs - 1).toISOString().slice(0, 10)}`;
+/** Returns `2026-12`, `2026-12-24`, `2026-12-21 to 2026-12-27` or `2026-12-24 18:00`. */
+export function periodName(period: Period): string {
+  const [from, unit] = [localTime(new Date(period.fromMs)), unitOf(period)];
+  if (unit === "week") return `${from.slice(0, 10)} to ${localTime(new Date(period.toMs - 1)).slice(0, 10)}`;
+  return from.slice(0, unit === "month" ? 7 : unit === "day" ? 10 : 16);
 }

@@ -14,11 +14,11 @@ import { shortened } from "../../src/core/json-view.ts";
 import type { Row } from "../context/rows.ts";
 import { Content, FinishMark, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
-import { counted, dateOf, localTime, utcTime } from "../shell/format.ts";
+import { counted } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Text, Time } from "../shell/parts.tsx";
+import { showsNumbers } from "../shell/preferences.ts";
 import { type MessageFeedback, useFeedbackParts } from "./feedback.tsx";
-import { showsNumbers } from "./message-source.tsx";
 import { Approval } from "./tools/approval.tsx";
 import type { CallState } from "./tools/call-states.ts";
 import { ToolLine } from "./tools/tool-line.tsx";
@@ -53,7 +53,7 @@ export function ChatMessage(props: Props): JSX.Element {
   const feedback = useFeedbackParts(props.feedback);
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <ToolLine result={part} durationMs={undefined} opens={opensCalls} />;
-    if (part.kind !== "call") return <Content of={part} isSource={isSource} />;
+    if (part.kind !== "call") return <Content of={part} role={role} isSource={isSource} />;
     const [answer, paused] = [answers.get(part), pauses?.get(part)];
     return (
       <ToolLine
@@ -99,7 +99,7 @@ export function ChatMessage(props: Props): JSX.Element {
         <FinishMark of={message.finish} />
         <CallFacts of={message} />
         <span class="source">
-          {parts.some(isFormatted) && (
+          {isFormatted(message) && (
             <button type="button" class="quiet" aria-pressed={isSource} onClick={() => setSource(!isSource)}>
               Source
             </button>
@@ -147,7 +147,8 @@ function CallFacts({ of }: { readonly of: ViewMessage }): JSX.Element {
   const { role, model, tokens, timeNs, durationMs, spend } = of;
   return (
     <span class="call-facts">
-      {timeNs !== undefined && (role === "user" ? <Time ns={timeNs} /> : <TimeOfDay of={dateOf(timeNs)} />)}
+      {/* The question of its turn has the date. */}
+      {timeNs !== undefined && <Time ns={timeNs} withoutDate={role !== "user"} />}
       {model && <Text of={shortened(model)} />}
       {durationMs !== undefined && <Duration ms={durationMs} />}
       {tokens && (
@@ -157,14 +158,5 @@ function CallFacts({ of }: { readonly of: ViewMessage }): JSX.Element {
       )}
       {spend?.total !== undefined && <Money of={spend} />}
     </span>
-  );
-}
-
-/** The question of its turn has the date. */
-function TimeOfDay({ of: date }: { readonly of: Date }): JSX.Element {
-  return (
-    <time dateTime={date.toISOString()} title={utcTime(date)}>
-      {localTime(date).split(" ")[1]}
-    </time>
   );
 }

@@ -5,7 +5,7 @@
  */
 
 import type { JSX } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { shortened } from "../../src/core/json-view.ts";
 import type { Reading } from "../context/scrolling.ts";
 import { Finder, MessageFinder, type ToolProps } from "../context/tools.tsx";
@@ -19,6 +19,7 @@ import { MemberLinks } from "./member-links.tsx";
 import { Menus } from "./menus.tsx";
 import { Neighbours } from "./neighbours.tsx";
 import { Omissions } from "./omissions.tsx";
+import { RowMemory } from "./row-memory.ts";
 import { useActivity } from "./use-activity.ts";
 import { useCopy } from "../shell/use-copy.tsx";
 import { useFeedback } from "./use-feedback.ts";
@@ -59,6 +60,7 @@ export function ChatPage({
   useEffect(() => setNewTitle(undefined), [id, summary?.title, known?.erased]);
   const title = newTitle ?? summary?.title ?? "";
   const feedbacks = useFeedback(id, transcript);
+  const memory = useMemo(() => new RowMemory(contextId), [known?.resets]);
   const activity = useActivity(transcript?.messages);
   const waitsFor = summary?.waitsFor ?? "";
   const [copy, copied] = useCopy();
@@ -139,6 +141,7 @@ export function ChatPage({
           payload={payload}
           waitsFor={waitsFor}
           feedbacks={feedbacks}
+          memory={memory}
         />
       )}
     </>

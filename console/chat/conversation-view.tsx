@@ -36,13 +36,15 @@ import { highlightWords } from "./highlight-words.ts";
 import { hasInput } from "./input/answers.ts";
 import { useInput } from "./input/use-input.ts";
 import { LabelChanges } from "./labels.tsx";
-import { keyOfPlace, placeKeysOf, placeOfRow } from "./message-place.ts";
+import { keyOfPlace, placeOfRow } from "./message-place.ts";
 import { EntrySource, MemberSource, TraceLink } from "./message-source.tsx";
 import { OtherEntries } from "./other-entries.tsx";
+import type { RowMemory } from "./row-memory.ts";
 import { callStatesOf } from "./tools/call-states.ts";
 import { labelChangesOf, labelledTurnsOf } from "./turn-labels.ts";
 import type { Activity } from "./use-activity.ts";
 import type { Feedbacks } from "./use-feedback.ts";
+import { lastReadRow, useReadingPlace } from "./use-reading-place.ts";
 import { useSoughtRow } from "./use-sought-row.ts";
 import { useSourceProofs } from "./use-source-proofs.ts";
 import { useWindow } from "./use-window.ts";
@@ -59,22 +61,26 @@ interface Props {
   /** As in the summary. */
   readonly waitsFor: string;
   readonly feedbacks: Feedbacks;
+  readonly memory: RowMemory;
 }
 
 const InputPanel = lazy(async () => (await import("./input/input-panel.tsx")).InputPanel);
 
 export function ConversationView(props: Props): JSX.Element {
-  const { wanted, state, reading, isReading, activity, waitsFor, feedbacks } = props;
+  const { wanted, state, reading, isReading, activity, waitsFor, feedbacks, memory } = props;
   const isRunning = activity.hasGrown || (activity.isRunning && waitsFor === "");
   const { contextId, key, search } = wanted;
-  const all = useMemo(() => rowsOf(state), [state]);
+  const all = useMemo(() => memory.follow(rowsOf(state)), [state]);
   const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted, state))), [all]);
   const input = useInput(contextId, state, all);
   const [place] = useState(() =>
     input.row && rows.includes(input.row) ? { row: input.row, isExact: true } : openingPlaceOf(rows, props),
   );
-  const window = useWindow(rows, place?.row, reading, isRunning);
+  const [lastRead] = useState(() => lastReadRow(rows));
+  const window = useWindow(rows, { marked: place?.row, first: lastRead ?? place?.row }, reading, isRunning);
   const { shown, markedKey } = window;
+  const groups = groupsOf(shown);
+  useReadingPlace(groups, reading);
   useEffect(
     () => highlightWords(reading.list.current?.querySelector("[aria-current=true]"), parameter("words")),
     [],
@@ -85,15 +91,11 @@ export function ConversationView(props: Props): JSX.Element {
     [state, waitsFor, activity.isRunning],
   );
 
-  const keyOf = (row: Row): string => keyOfPlace(placeOfRow(row, contextId));
-  const feedbackByPlace = useMemo(() => {
-    const here = new Map(all.flatMap((row) => placeKeysOf(row, contextId).map((each) => [each, keyOf(row)])));
-    return Map.groupBy(feedbacks.all, ({ message }) => message && here.get(keyOfPlace(message)));
-  }, [all, feedbacks.all]);
+  const feedbackByRow = useMemo(() => memory.placed(feedbacks.all), [all, feedbacks.all]);
   useSoughtRow(
     rows,
     place === undefined && feedbacks.isRead,
-    (row) => feedbackByPlace.get(keyOf(row)) ?? [],
+    (row) => feedbackByRow.get(row.key) ?? [],
     window.reveal,
   );
   const labelChanges = useMemo(
@@ -152,10 +154,13 @@ export function ConversationView(props: Props): JSX.Element {
             ? { isAsked: showsInput, toggle: () => input.ask(showsInput ? undefined : row) }
             : undefined
         }
-        isUnsent={input.unsent.has(keyOf(row))}
+        isUnsent={input.unsent.has(keyOfPlace(placeOfRow(row, contextId)))}
         feedback={{
-          given: feedbackByPlace.get(keyOf(row)) ?? [],
+          given: feedbackByRow.get(row.key) ?? [],
           add: feedbacks.adderFor(placeOfRow(row, contextId)),
+          draft: memory.drafts.get(row.key),
+          keepDraft: (text) =>
+            text === "" ? memory.drafts.delete(row.key) : memory.drafts.set(row.key, text),
         }}
       >
         {isAsked && <CausesLine of={why} place={placeOfRow(row, contextId)} reveal={window.reveal} />}
@@ -166,10 +171,10 @@ export function ConversationView(props: Props): JSX.Element {
     row.key === markedKey ||
     row === input.row ||
     why.rows.has(row) ||
-    feedbackByPlace.has(keyOf(row)) ||
+    feedbackByRow.has(row.key) ||
+    memory.drafts.has(row.key) ||
     partsOf(row).some(isFailure) ||
     ownSequencesOf(row).some((sequence) => proofOf(sequence).kind === "does not match");
-  const groups = groupsOf(shown);
   const drawnGroup = (group: readonly Row[], index: number): JSX.Element => {
     const [first] = group;
     const name = first && asideNameOf(first);
@@ -204,7 +209,7 @@ export function ConversationView(props: Props): JSX.Element {
   return (
     <>
       <Problem text={feedbacks.problem} />
-      <FeedbackList of={feedbackByPlace.get(undefined) ?? []} isApart />
+      <FeedbackList of={feedbackByRow.get(undefined) ?? []} isApart />
       <More name="Earlier messages" left={window.earlier} move={() => window.move("older")} />
       <div ref={reading.list} class="feed messages payload card">
         {rows.length === 0 && (

@@ -9,11 +9,11 @@ import { useMemo } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
 import { isFailure } from "../../src/readers/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
-import { spendNote } from "../../src/core/money.ts";
 import { traceOf } from "../context/rows.ts";
 import type { TranscriptState } from "../context/transcript.ts";
 import type { Wanted } from "../context/use-feed.ts";
 import { tokensText } from "../conversation/turn.tsx";
+import { costNote } from "../shell/cost-text.ts";
 import { count } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Duration, type Parent, Text, Time, Unknown } from "../shell/parts.tsx";
@@ -57,7 +57,7 @@ export function Facts({ summary, users: named }: Props): JSX.Element {
         )}
       </Fact>
       <Fact name="Cost">
-        <Money of={spend} /> <span class="remark">{spendNote(spend)}</span>
+        <Money of={spend} /> <span class="remark">{costNote(spend)}</span>
       </Fact>
     </dl>
   );

@@ -12,6 +12,7 @@ import { userVoteName } from "../../src/core/user-vote.ts";
 import { Paged, PlainText } from "../payload/bounded.tsx";
 import { useAction } from "../shell/loading.ts";
 import { Badge, Problem, submitted, Text, Time } from "../shell/parts.tsx";
+import { showsExact } from "../shell/preferences.ts";
 import { conversationLink } from "../shell/router.ts";
 import { caller } from "../shell/server.ts";
 import type { AddFeedback } from "./use-feedback.ts";
@@ -20,6 +21,10 @@ export interface MessageFeedback {
   readonly given: readonly Feedback[];
   /** Undefined if the token may not. */
   readonly add: AddFeedback | undefined;
+  /** The note that is being typed. */
+  readonly draft: string | undefined;
+  /** An empty text drops it. */
+  readonly keepDraft: (text: string) => void;
 }
 
 const feedbackStep = 20;
@@ -28,14 +33,15 @@ const feedbackStep = 20;
 export function useFeedbackParts(
   feedback: MessageFeedback | undefined,
 ): Record<"buttons" | "below", ComponentChildren> {
-  const { given = [], add } = feedback ?? {};
-  const [isWriting, setWriting] = useState(false);
+  const { given = [], add, draft, keepDraft = () => {} } = feedback ?? {};
+  const [isWriting, setWriting] = useState(draft !== undefined);
   const noteButton = useRef<HTMLButtonElement>(null);
   const { run, problem } = useAction();
   const ownThumb = given.findLast(
     ({ thumb, name, author }) => thumb !== "" && name !== userVoteName && author === caller.value?.author,
   )?.thumb;
   const endNote = (): void => {
+    keepDraft("");
     setWriting(false);
     noteButton.current?.focus();
   };
@@ -61,7 +67,7 @@ export function useFeedbackParts(
           type="button"
           class="quiet"
           aria-expanded={isWriting}
-          onClick={() => setWriting(!isWriting)}
+          onClick={() => (isWriting ? endNote() : setWriting(true))}
         >
           Note
         </button>
@@ -70,7 +76,7 @@ export function useFeedbackParts(
     below: (
       <>
         <FeedbackList of={given} />
-        {add && isWriting && <NoteForm add={add} onEnd={endNote} />}
+        {add && isWriting && <NoteForm add={add} draft={draft} keepDraft={keepDraft} onEnd={endNote} />}
         <Problem text={problem} />
       </>
     ),
@@ -88,7 +94,7 @@ export function FeedbackList({ of, isApart = false }: ListProps): JSX.Element | 
   const drawn = ({ thumb, score, name, label, note, author, time, message }: Feedback): JSX.Element => {
     const rating = [
       name === userVoteName ? "from the user" : name,
-      score === undefined ? "" : `${Number(score.toPrecision(6))}`,
+      score === undefined ? "" : `${showsExact.value ? score : Number(score.toPrecision(6))}`,
       label,
     ].filter(Boolean);
     return (
@@ -124,10 +130,18 @@ export function FeedbackList({ of, isApart = false }: ListProps): JSX.Element | 
   );
 }
 
-function NoteForm({ add, onEnd }: { readonly add: AddFeedback; readonly onEnd: () => void }): JSX.Element {
+interface NoteProps extends Pick<MessageFeedback, "draft" | "keepDraft"> {
+  readonly add: AddFeedback;
+  readonly onEnd: () => void;
+}
+
+function NoteForm({ add, draft, keepDraft, onEnd }: NoteProps): JSX.Element {
   const { run, isBusy, problem } = useAction();
   const text = useRef<HTMLTextAreaElement>(null);
-  useLayoutEffect(() => text.current?.focus(), []);
+  useLayoutEffect(() => {
+    if (draft === undefined) text.current?.focus();
+    else if (text.current !== null) text.current.value = draft;
+  }, []);
   // An attempt that failed may have been stored all the same: until the text changes, the next one repeats it.
   const attempt = useRef("");
   const onSubmit = submitted((field) =>
@@ -140,8 +154,12 @@ function NoteForm({ add, onEnd }: { readonly add: AddFeedback; readonly onEnd: (
     if (key === "Escape" && !isComposing) onEnd();
     if (key === "Enter" && (ctrlKey || metaKey)) text.current?.form?.requestSubmit();
   };
+  const onInput = (): void => {
+    attempt.current = "";
+    keepDraft(text.current?.value ?? "");
+  };
   return (
-    <form class="note-form" onSubmit={onSubmit} onKeyDown={onKeyDown} onInput={() => (attempt.current = "")}>
+    <form class="note-form" onSubmit={onSubmit} onKeyDown={onKeyDown} onInput={onInput}>
       <textarea ref={text} name="note" aria-label="Your note" rows={2} required readOnly={isBusy} />
       <p class="heading">
         <button class="primary" aria-busy={isBusy}>

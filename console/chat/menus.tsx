@@ -18,7 +18,7 @@ import { ledger, may } from "../shell/server.ts";
 import { tracePrefixOf } from "../traces/links.ts";
 import { TraceListLink } from "../traces/trace-list-link.tsx";
 import { Dialog } from "../shell/dialog.tsx";
-import { showsNumbers } from "./message-source.tsx";
+import { showsNumbers } from "../shell/preferences.ts";
 import { mayGiveFeedback } from "./use-feedback.ts";
 import type { Copy } from "../shell/use-copy.tsx";
 

@@ -1,12 +1,10 @@
-import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { SequenceLink } from "../context/entry-row.tsx";
 import { ProofBadge } from "../proof/proofs.tsx";
 import { weaker } from "../proof/state.ts";
+import { showsNumbers } from "../shell/preferences.ts";
 import { contextLink } from "../shell/router.ts";
 import { type ProofOf, useSourceProofs } from "./use-source-proofs.ts";
-
-export const showsNumbers = signal(false);
 
 const coverage = "This covers the stored entry, not the server's reading of it that is shown here.";
 

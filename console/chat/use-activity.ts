@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Message } from "../../src/readers/message.ts";
+import { allowedSilenceMs } from "../../src/readers/running.ts";
 import { dateOf } from "../shell/format.ts";
 
 export interface Activity {
@@ -9,10 +10,6 @@ export interface Activity {
   readonly hasGrown: boolean;
 }
 
-/** No source stores that a run is under way, so silence ends it. */
-const silenceMs = 120_000;
-/** A build or a test run is silent for longer than a model. */
-const toolSilenceMs = 600_000;
 const momentMs = 10_000;
 
 export function useActivity(messages: readonly Message[] | undefined): Activity {
@@ -25,8 +22,7 @@ export function useActivity(messages: readonly Message[] | undefined): Activity 
     seen.extent = extent;
   }
   const lastMs = Math.max(seen.grownAtMs, dateOf(last?.timeNs ?? 0n).getTime());
-  const allowedMs = last?.parts.at(-1)?.kind === "call" ? toolSilenceMs : silenceMs;
-  const isRunning = last !== undefined && awaitsAnswer(last) && Math.abs(Date.now() - lastMs) < allowedMs;
+  const isRunning = last !== undefined && Math.abs(Date.now() - lastMs) < allowedSilenceMs(last);
   const hasGrown = Date.now() - seen.grownAtMs < momentMs;
 
   const [, redraw] = useState({});
@@ -35,9 +31,4 @@ export function useActivity(messages: readonly Message[] | undefined): Activity 
     return () => clearTimeout(timer);
   });
   return { isRunning, hasGrown };
-}
-
-function awaitsAnswer({ role, parts }: Message): boolean {
-  if (role === "assistant") return parts.at(-1)?.kind === "call";
-  return ["user", "tool", "task", "prompt", "retrieval"].includes(role);
 }

@@ -32,7 +32,7 @@ const shownMax = 120;
 
 export function useWindow(
   rows: readonly Row[],
-  opening: Row | undefined,
+  opening: Readonly<Record<"marked" | "first", Row | undefined>>,
   reading: Reading,
   isRunning: boolean,
 ): RowWindow {
@@ -40,8 +40,10 @@ export function useWindow(
     const index = row === undefined ? 0 : rows.indexOf(row);
     return { from: Math.max(0, index - step / 2), to: index + 2 * step };
   };
-  const [range, setRange] = useState(() => around(opening));
-  const [target, setTarget] = useState<{ key?: string | undefined; isEnd?: boolean }>({ key: opening?.key });
+  const [range, setRange] = useState(() => around(opening.first));
+  const [target, setTarget] = useState<{ key?: string | undefined; isEnd?: boolean }>({
+    key: opening.marked?.key,
+  });
   // New rows must not push out those that are being read.
   const isHeld = reading.isScrolled.current() || reading.isBusy();
   const to = Math.min(rows.length, range.to ?? (isHeld ? range.from + shownMax : Infinity));

@@ -7,6 +7,7 @@ import { count, counted } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
 import { address, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
+import { remember } from "../shell/visit.ts";
 import { listedTraceOf, TraceListLink } from "../traces/trace-list-link.tsx";
 import { EntryList, type Folds, toggled } from "./entry-list.tsx";
 import type { FeedState } from "./feed.ts";
@@ -45,7 +46,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const [attempt, setAttempt] = useState(0);
   const showsTable = useRef(false);
   const feed = useFeed(wanted, attempt);
-  const { known, shape: fitting, format, isUndecided } = useShape(wanted, feed, isReading);
+  const { known, shape: fitting, format, isUndecided } = useShape(wanted, feed, isReading || hasDraft());
   const transcript = useTranscript(wanted, fitting === "conversation" ? format : undefined, feed);
   // A graph may keep a state without messages. A conversation that is erased while it is open keeps its page.
   const hasSpoken = useRef(false);
@@ -95,6 +96,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const open = (change: Partial<Wanted>): void => {
     const link = linkTo({ ...wanted, ...change });
     if (link !== linkTo(wanted)) go(link);
+    else remember({ row: undefined });
     setAttempt((before) => before + 1);
     setReading(false);
   };
@@ -108,7 +110,8 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
     const link = (target as Element).closest(".feed a:not([target])")?.getAttribute("href");
     const opened = /\/(?:e|why)\/(\d+)\/[^/]+$/.exec(link ?? "")?.[1];
     const view = shape ?? (known ? "table" : wanted.view);
-    if (opened && !isTraced) history.replaceState(null, "", linkTo({ ...wanted, at: BigInt(opened), view }));
+    if (opened && !isTraced)
+      history.replaceState(history.state, "", linkTo({ ...wanted, at: BigInt(opened), view }));
   };
   if (isChat)
     return (
@@ -188,6 +191,11 @@ function hasMoreSpans(state: TranscriptState, key: string): boolean {
     rows.flatMap(({ entries }) => entries.slice(0, 1)),
     rows.filter(({ turn }) => turn).length,
   );
+}
+
+/** A table must not turn into a conversation or a trace, and take a note with it. */
+function hasDraft(): boolean {
+  return Boolean(document.querySelector<HTMLTextAreaElement>(".feed-actions [name=note]")?.value);
 }
 
 function isBeingRead(list: HTMLElement | null): boolean {

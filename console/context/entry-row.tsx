@@ -5,6 +5,7 @@ import { Payload, Summary } from "../payload/payload.tsx";
 import { ProofBadge, type ProofState } from "../proof/proofs.tsx";
 import { size } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
+import { showsExact } from "../shell/preferences.ts";
 import { contextLink, entryLink } from "../shell/router.ts";
 
 interface Placed {
@@ -75,7 +76,7 @@ export function EntryRow({ contextId, entry, proof, isMarked, isUnfolded, toggle
         </tr>
       ),
     ],
-    [entry, isUnfolded, toggle],
+    [entry, isUnfolded, toggle, showsExact.value],
   );
   return useMemo(
     () => (

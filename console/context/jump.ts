@@ -1,6 +1,6 @@
-import { parseTime } from "../../src/core/time-text.ts";
 import { sequenceBefore } from "../../src/core/sequence-before.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { parseTypedTime, timeForms } from "../shell/typed-time.ts";
 import { type Get, readStretch } from "./stretch.ts";
 
 /** Reads `17`, `#17` and `1,700`. */
@@ -13,11 +13,8 @@ export function parseSequence(text: string): bigint | undefined {
 export async function findSequence(get: Get, text: string, latest: bigint): Promise<bigint> {
   const named = parseSequence(text);
   if (named !== undefined) return named;
-  const timeNs = parseTime(text, Date.now());
-  if (timeNs === undefined)
-    throw new Error(
-      "Jump to a sequence like 17, a time in UTC like 2026-12-24 18:30, or how long ago, like 30m, 1h or 2d.",
-    );
+  const timeNs = parseTypedTime(text);
+  if (timeNs === undefined) throw new Error(`Jump to a sequence like 17, ${timeForms}.`);
   const newestThrough = async (through: bigint): Promise<Entry | undefined> => {
     const { entries, after } = await readStretch(
       get,

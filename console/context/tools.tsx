@@ -7,12 +7,13 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { randomKey } from "../../src/client/random-id.ts";
-import { save } from "../proof/save.ts";
 import { Command } from "../shell/copy.tsx";
+import { useDownload } from "../shell/download.tsx";
+import { timeZone } from "../shell/format.ts";
 import { useAction } from "../shell/loading.ts";
 import { Problem, submitted } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
-import { fetchFromServer, ledger, may, serverUrl } from "../shell/server.ts";
+import { ledger, may, serverUrl } from "../shell/server.ts";
 import type { FeedState } from "./feed.ts";
 import { findSequence } from "./jump.ts";
 import { useLifetime, type Wanted } from "./use-feed.ts";
@@ -78,7 +79,12 @@ export function Finder({
           given={wanted.search}
         />
         <Field label="Key" name="key" hint="All keys" given={wanted.key} />
-        <Field label="Jump to" name="at" hint="17, 30m or 2026-12-24 18:30Z" given={`${wanted.at ?? ""}`} />
+        <Field
+          label={`Jump to (${timeZone})`}
+          name="at"
+          hint="17, 30m or 2026-12-24 18:30"
+          given={`${wanted.at ?? ""}`}
+        />
       </form>
       <Problem text={problem} />
     </>
@@ -162,38 +168,17 @@ export function Actions({ wanted, state, open }: ToolProps): JSX.Element {
 }
 
 function Download({ contextId, only }: { readonly contextId: string; readonly only: string }): JSX.Element {
-  const signal = useLifetime([]);
-  const { run, isBusy, problem } = useAction();
-  const broken = (cause: unknown): never => {
-    throw new Error(
-      "The download broke off, and nothing was saved. Try again, or use converge-ledger get --json.",
-      { cause },
-    );
-  };
-  const download = async (): Promise<void> => {
-    const url = `${serverUrl}/v1/contexts/${encodeURIComponent(contextId)}/entries${only && `?key=${encodeURIComponent(only)}`}`;
-    const answer = await fetchFromServer(url, { headers: { accept: "application/x-ndjson" }, signal }).catch(
-      broken,
-    );
-    if (!answer.ok) {
-      const { detail } = (await answer.json().catch(broken)) as { detail?: string };
-      throw new Error(detail ?? broken(answer.status));
-    }
-    // A link cannot ask for lines. The browser keeps a blob outside the page, and a large one on disk.
-    save(`${contextId}.jsonl`, await answer.blob().catch(broken));
-  };
+  const { start, outcome } = useDownload();
+  const url = `${serverUrl}/v1/contexts/${encodeURIComponent(contextId)}/entries${only && `?key=${encodeURIComponent(only)}`}`;
+  const file = { name: `${contextId}.jsonl`, url, accept: "application/x-ndjson", hasLines: true };
   return (
-    <>
-      <p class="heading">
-        <button type="button" onClick={() => run(download)}>
-          Download JSON lines
-        </button>
-        <span aria-live="polite">
-          {isBusy ? "Downloading…" : `All entries${only && " with this key"}, oldest first.`}
-        </span>
-      </p>
-      <Problem text={problem} />
-    </>
+    <div class="heading">
+      <button type="button" onClick={() => start(file)}>
+        Download JSON lines
+      </button>
+      <span>All entries{only && " with this key"}, oldest first.</span>
+      {outcome}
+    </div>
   );
 }
 

@@ -24,6 +24,8 @@ interface Told {
   /** The size of the context, as far as the page knew it. */
   readonly latest: bigint;
   readonly atMs: number;
+  /** True if the answer has not come in time. */
+  readonly isLate: boolean;
 }
 
 /** A context that is no conversation is asked about again when it has grown: at once while it is short, and later rarely. */
@@ -60,7 +62,7 @@ function useFormat({ contextId, key, view }: Wanted, feed: Feed, isSettled: bool
     async (signal, before) => {
       const { latest } = now.current.feed.state.peek();
       const atMs = performance.now();
-      if (before !== undefined) {
+      if (before !== undefined && !before.isLate) {
         const isDue = before.latest <= shortLength || atMs - before.atMs >= longEveryMs;
         if (before.format || latest === before.latest || !isDue || !now.current.isSettled) return before;
       }
@@ -70,7 +72,8 @@ function useFormat({ contextId, key, view }: Wanted, feed: Feed, isSettled: bool
         tracePrefixOf(contextId) === undefined
           ? await readView(contextId, question, stop).catch(() => {})
           : undefined;
-      return { format: (answer?.summary?.source || undefined) as Told["format"], latest, atMs };
+      const format = (answer?.summary?.source || undefined) as Told["format"];
+      return { format, latest, atMs, isLate: answer === undefined && stop.aborted };
     },
     [contextId, question.key],
     everyMs,

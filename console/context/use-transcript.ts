@@ -1,7 +1,8 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
 import type { ConversationSource } from "../../src/readers/conversation.ts";
-import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
+import { isFormatted } from "../conversation/turn.tsx";
+import { loadParser } from "../markdown/markdown.tsx";
 import { explain, ledger, readView } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";
 import { readEntries } from "./read-entries.ts";
@@ -49,7 +50,7 @@ export function useTranscript(
     const follow = async (): Promise<void> => {
       await transcript.update(true);
       // Before the first view, so that the messages do not move under the reader.
-      if (needsParser(transcript.state.peek())) await loadParser().catch(() => {});
+      if (transcript.state.peek()?.messages.some(isFormatted)) await loadParser().catch(() => {});
       setOutcome({ of: stop, problem: "", payload: await payloadAt(wanted, transcript.state.peek(), stop) });
       for (;;) {
         await pause(everyMs, stop);
@@ -75,9 +76,4 @@ async function payloadAt(
   if (at === undefined || !isReadable) return undefined;
   const get: Get = (range) => ledger.get(trace || contextId, { ...range, signal });
   return (await Array.fromAsync(readEntries(get, [at])))[0]?.payload;
-}
-
-function needsParser(state: TranscriptState | undefined): boolean {
-  const messages = state?.messages ?? [];
-  return messages.some(({ parts }) => parts.some((part) => part.kind === "text" && hasMarkdown(part.text)));
 }

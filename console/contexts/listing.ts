@@ -8,6 +8,7 @@ import { folded } from "../../src/core/text-search.ts";
 import type { ContextInfo } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { ledger } from "../shell/server.ts";
 import type { Growth } from "./growth.ts";
+import { isListed } from "./is-listed.ts";
 
 const shownMax = 200;
 /** Each of these has a preview, which is a call. */
@@ -53,16 +54,19 @@ export async function readListing(
   const { contexts, cut, unanswered } = listing;
   const onUnanswered = (nodes: readonly string[]): void => nodes.forEach((node) => unanswered.add(node));
   const limit = filter === "" ? shownMax + 1 : 1000;
+  const matches = (id: string): boolean => isListed(id, prefix) && folded(id).includes(folded(filter));
   if (order === "recent") {
-    const page = await ledger.listRecent({
-      prefix,
-      pageToken: after,
-      limit: filter === "" ? recentShownMax : limit,
-      signal,
-    });
-    onUnanswered(page.unanswered);
-    contexts.push(...page.contexts.filter(({ contextId }) => folded(contextId).includes(folded(filter))));
-    return { ...listing, searched: page.contexts.length, next: page.nextPageToken || undefined };
+    // The ledger's own contexts take no room on the page. With a filter, one call searches enough.
+    for (let calls = 0; calls < (filter === "" ? callsMax : 1); calls += 1) {
+      const room = filter === "" ? recentShownMax - contexts.length : limit;
+      if (room === 0 || listing.next === undefined) break;
+      const page = await ledger.listRecent({ prefix, pageToken: listing.next, limit: room, signal });
+      onUnanswered(page.unanswered);
+      contexts.push(...page.contexts.filter(({ contextId }) => matches(contextId)));
+      listing.searched += page.contexts.length;
+      listing.next = page.nextPageToken || undefined;
+    }
+    return listing;
   }
   for (let calls = 0; calls < callsMax && listing.next !== undefined; calls += 1) {
     const before = listing.searched;
@@ -81,7 +85,7 @@ export async function readListing(
       if (folder !== undefined && contexts.at(-perFolderMax)?.contextId.startsWith(folder) === true) {
         cut.add(folder);
         if (id < `${folder}\u{d800}`) listing.next = `${folder}\u{10ffff}`;
-      } else if (folded(id).includes(folded(filter))) contexts.push(context);
+      } else if (matches(id)) contexts.push(context);
     }
     if (listing.searched - before < limit) listing.next = undefined;
   }

@@ -6,15 +6,16 @@
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { writesMarkdown } from "../markdown/by-model.ts";
 import { hasMarkdown, Markdown } from "../markdown/markdown.tsx";
 import { Fold, Paged, PlainText } from "../payload/bounded.tsx";
 import { finishExplanation, finishLabel } from "../../src/core/finish-text.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { Branch } from "../payload/tree.tsx";
 import { count } from "../shell/format.ts";
-import { Badge, Text, Time } from "../shell/parts.tsx";
+import { Badge, Duration, Text, Time } from "../shell/parts.tsx";
 import { Attached } from "./attachment.tsx";
-import type { Part, ToolCall, ToolResult } from "../../src/readers/message.ts";
+import type { Message, Part, ToolCall, ToolResult } from "../../src/readers/message.ts";
 import type { Turn } from "../../src/readers/turns.ts";
 import { ToolSides } from "./value.tsx";
 
@@ -27,7 +28,7 @@ export function TurnView({ of: { message, parts, answers } }: { readonly of: Tur
   const [isSource, setSource] = useState(false);
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <Tool result={part} />;
-    if (part.kind !== "call") return <Content of={part} isSystem={role === "system"} isSource={isSource} />;
+    if (part.kind !== "call") return <Content of={part} role={role} foldsInstructions isSource={isSource} />;
     return <Tool call={part} result={answers.get(part)?.result} />;
   };
   return (
@@ -40,9 +41,9 @@ export function TurnView({ of: { message, parts, answers } }: { readonly of: Tur
         {timeNs !== undefined && <Time ns={timeNs} />}
         {model && <Text of={shortened(model)} />}
         {tokens && <span>{tokensText(tokens.input, tokens.output)}</span>}
-        {durationMs !== undefined && <span>{count(Math.round(durationMs))} ms</span>}
+        {durationMs !== undefined && <Duration ms={durationMs} />}
         <span class="source">
-          {parts.some(isFormatted) && (
+          {isFormatted(message) && (
             <button type="button" aria-pressed={isSource} onClick={() => setSource(!isSource)}>
               Source
             </button>
@@ -83,8 +84,10 @@ export function Parts({
   );
 }
 
-export function isFormatted(part: Part): boolean {
-  return (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text);
+export function isFormatted({ role, parts }: Message): boolean {
+  const isMarked = (part: Part): boolean =>
+    (part.kind === "text" || part.kind === "reasoning") && hasMarkdown(part.text);
+  return writesMarkdown(role) && parts.some(isMarked);
 }
 
 export function tokensText(input: number, output: number): string {
@@ -93,12 +96,13 @@ export function tokensText(input: number, output: number): string {
 
 interface ContentProps {
   readonly of: Exclude<Part, ToolCall | ToolResult>;
-  /** Folds a long text. */
-  readonly isSystem?: boolean;
+  readonly role: string;
+  /** Folds a long text of the role `system`. */
+  readonly foldsInstructions?: boolean;
   readonly isSource: boolean;
 }
 
-export function Content({ of: part, isSystem = false, isSource }: ContentProps): JSX.Element {
+export function Content({ of: part, role, foldsInstructions, isSource }: ContentProps): JSX.Element {
   if (part.kind === "file") return <Attached of={part} />;
   if (part.kind === "data") return <Branch name={shortened(part.label)} of={part.value} />;
   if (part.kind === "notice")
@@ -108,8 +112,14 @@ export function Content({ of: part, isSystem = false, isSource }: ContentProps):
       </div>
     );
   const { kind, text } = part;
-  const prose = <div class="prose">{isSource ? <PlainText of={text} /> : <Markdown of={text} />}</div>;
-  if (kind === "text" && (!isSystem || text.length <= openSystemLengthMax)) return prose;
+  const Prose = writesMarkdown(role) && !isSource ? Markdown : PlainText;
+  const prose = (
+    <div class="prose">
+      <Prose of={text} />
+    </div>
+  );
+  const isFolded = foldsInstructions && role === "system" && text.length > openSystemLengthMax;
+  if (kind === "text" && !isFolded) return prose;
   const head = (
     <>
       <b>{kind === "text" ? "Instructions" : "Reasoning"}</b> <Text of={shortened(text)} />

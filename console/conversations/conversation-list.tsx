@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { callsWithoutPrice, missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
+import { callsToPrice, missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
 import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { periodName } from "../shell/period-name.ts";
@@ -87,7 +87,8 @@ function CostLegend({ of: { conversations } }: { readonly of: Listing }): JSX.El
         </span>
       )}
       {missingRates !== "" && <span>{missingRates}</span>}
-      {spends.some((spend) => callsWithoutPrice(spend) > 0) && <span>Some calls have no price</span>}
+      {spends.some((spend) => callsToPrice(spend) > 0) && <span>Some calls have no price</span>}
+      {spends.some(({ tokenlessCalls }) => tokenlessCalls) && <span>Some calls have no tokens</span>}
     </p>
   );
 }
@@ -116,7 +117,7 @@ function hint(): string {
   if (parameter("waiting") !== "")
     return "A conversation is listed here while it waits for a person's approval or input.";
   if (parameter("user") !== "") return "A user's id must match as a whole, and not every source stores one.";
-  if (parameter("text") !== "") return "All words must be in one message.";
+  if (parameter("text") !== "") return "All words must be in one message or note.";
   return parameters("label").length === 0
     ? ""
     : "One turn must have all labels, and match the other filters.";

@@ -145,7 +145,7 @@ function Owner({ of: { user, project } }: { readonly of: ConversationSummary }):
 }
 
 function Marks({
-  of: { feedback, erasedEntries, problem, spend },
+  of: { feedback, erasedEntries, problem, spend, running },
 }: {
   readonly of: ConversationSummary;
 }): JSX.Element {
@@ -153,6 +153,7 @@ function Marks({
   const stops = spend?.stoppedCalls ?? 0;
   return (
     <>
+      {running && <Badge tone="good">running</Badge>}
       {thumbsDown > 0 && <Badge tone="bad">{counted(thumbsDown, "thumb")} down</Badge>}
       {thumbsUp > 0 && <Badge tone="good">{counted(thumbsUp, "thumb")} up</Badge>}
       {notes > 0 && <Badge tone="plain">{counted(notes, "note")}</Badge>}

@@ -30,10 +30,11 @@ const gapsShownMax = 5;
 /** It begins at once. Closing the dialog stops it. */
 export function Download({ filters, onClose }: DownloadProps): JSX.Element {
   const [conversations, setConversations] = useState(0);
-  const { value: saved, problem } = useLoaded<Saved>(
-    (signal) => saveFlagged(filters, signal, setConversations),
-    [],
-  );
+  const {
+    value: saved,
+    problem,
+    retry,
+  } = useLoaded<Saved>((signal) => saveFlagged(filters, signal, setConversations), []);
   return (
     <Dialog title="Flagged answers" onClose={onClose}>
       <p class="muted">
@@ -41,7 +42,7 @@ export function Download({ filters, onClose }: DownloadProps): JSX.Element {
         such as failed or cut ones. Each line is JSON, with the input, the answer, the feedback and a link.
       </p>
       <p class="list-notice warn">Erasure cannot reach the file. Delete it when you no longer need it.</p>
-      <Problem text={problem && `Nothing was saved: ${problem}`} />
+      <Problem text={problem && `Nothing was saved: ${problem}`} onRetry={retry} />
       {problem === undefined && (
         <p role="status">
           <b>
@@ -51,6 +52,7 @@ export function Download({ filters, onClose }: DownloadProps): JSX.Element {
           </b>
         </p>
       )}
+      <Problem text={saved?.gaps.length ? "Some answers may be missing." : undefined} onRetry={retry} />
       <Remarks
         name="Gaps"
         tone="problem"

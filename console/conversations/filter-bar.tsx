@@ -1,13 +1,13 @@
 import type { JSX } from "preact";
 import type { ConversationCounts } from "../../src/client/conversations.ts";
 import { finishLabel } from "../../src/core/finish-text.ts";
-import { useEnvironmentsOf } from "../filters/choices.ts";
+import { useChoices } from "../filters/choices.ts";
 import { type Chip, Chips, FilterRow } from "../filters/filter-row.tsx";
 import { count } from "../shell/format.ts";
 import type { Parent } from "../shell/parts.tsx";
 import { periodName } from "../shell/period-name.ts";
 import { changedLink, parameter } from "../shell/router.ts";
-import { chipLabels } from "./filters.ts";
+import { chipLabels, periodScope } from "./filters.ts";
 import { sourceName } from "./source-names.ts";
 import type { CountsState } from "./use-counts.ts";
 
@@ -31,7 +31,8 @@ export function FilterBar({
   fullCount,
   children,
 }: Parent & Pick<CountsState, "counts" | "fullCount">): JSX.Element {
-  useEnvironmentsOf(counts);
+  // The counts go first, because the choices may take a while.
+  const choices = useChoices(counts && periodScope(), counts);
   return (
     <>
       <div class="filter-bar">
@@ -58,7 +59,7 @@ export function FilterBar({
             {fullCountLabels[fullCount.state]}
           </button>
         )}
-        <FilterRow choices={counts}>{children}</FilterRow>
+        <FilterRow choices={choices}>{children}</FilterRow>
       </div>
       <Chips of={chipsOfAddress()} />
     </>
@@ -79,5 +80,5 @@ function chipText(name: string, value: string): string {
   if (name === "source") return sourceName(value);
   if (name === "day") return periodName(value);
   if (name === "finish") return finishLabel(value) ?? value;
-  return value === "-" && ["tool", "model", "error"].includes(name) ? "not named" : value;
+  return value === "-" && ["tool", "model", "error", "sender"].includes(name) ? "not named" : value;
 }

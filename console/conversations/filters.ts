@@ -13,6 +13,7 @@ import { parameter, parameters, period, timeZone } from "../shell/router.ts";
 export const chipLabels = {
   text: "Words",
   user: "User",
+  stepKind: "Step",
   tool: "Tool",
   model: "Model",
   error: "Error",
@@ -20,6 +21,7 @@ export const chipLabels = {
   day: "Day",
   prefix: "Id begins with",
   source: "Source",
+  sender: "Sender",
   feedback: "Feedback",
   since: "Changed since",
   until: "Changed before",
@@ -51,6 +53,12 @@ function optionsOf(table: FilterTable): ConversationsOptions {
 /** The filters that all status tabs share. */
 export function sharedFilters(): ConversationsOptions {
   return optionsOf(countFilters);
+}
+
+/** The filters that decide which agents and labels are offered. */
+export function periodScope(): ConversationsOptions {
+  const { prefix, user, during } = sharedFilters();
+  return { prefix, user, during, timeZone };
 }
 
 export function listFilters(): ConversationsOptions {

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
-import { plainLine } from "../home/plain-line.ts";
+import { plainLine } from "../markdown/plain-line.ts";
 import { markedPieces } from "../search/marks.ts";
 import { Text } from "../shell/parts.tsx";
 
@@ -12,7 +12,7 @@ interface SentenceProps {
 
 /** The speaker and the sentence of a hit, with the searched words marked. */
 export function MatchingSentence({ role, excerpt, words }: SentenceProps): JSX.Element {
-  const pieces = markedPieces(plainLine(excerpt), new Set(parseQueryText(words).words));
+  const pieces = markedPieces(plainLine(excerpt, role), new Set(parseQueryText(words).words));
   return (
     <p class="row-outcome outcome-match marked">
       {role !== "" && (

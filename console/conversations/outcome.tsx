@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
-import { plainLine } from "../home/plain-line.ts";
+import { plainLine } from "../markdown/plain-line.ts";
 import { lazy } from "../shell/lazy.tsx";
 import { parameter } from "../shell/router.ts";
 import { Text } from "../shell/parts.tsx";
@@ -25,5 +25,5 @@ export function Outcome({ of: summary, words }: OutcomeProps): JSX.Element {
     return <MatchingSentence role={match.role} excerpt={match.excerpt} words={words} />;
   if (waitsFor !== "" && parameter("failed") === "") return line("outcome-waiting", `Waits for ${waitsFor}`);
   if (summary.failed) return line("outcome-failed", failureText(lastError));
-  return line("", plainLine(lastAnswer));
+  return line("", plainLine(lastAnswer, "assistant"));
 }

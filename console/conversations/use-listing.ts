@@ -1,6 +1,6 @@
-import { signal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import type { ConversationPage, ConversationsOptions } from "../../src/client/conversations.ts";
+import { amendAddress, parameter, shownRows } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { isFiltered } from "./filters.ts";
 import { isBehind, useLive } from "./use-live.ts";
@@ -21,18 +21,17 @@ export interface ListState {
 const rowsPerStep = 25;
 /** Of the server's pages: a rare filter would otherwise read the whole ledger. */
 const pagesPerStep = 10;
-
-/** It outlasts the page, so that the way back from a conversation leads to a list of the same length. */
-const extended = signal({ list: "", steps: 1 });
+const rowsMax = 1_000_000;
 
 /** The live rows of the list. They stay while another order or more rows load. */
 export function useListing(filters: ConversationsOptions, sort: string): ListState {
   const selection = JSON.stringify(filters);
   const list = `${sort} ${selection}`;
-  const steps = extended.value.list === list ? extended.value.steps : 1;
+  const steps = Math.ceil(shownRows(rowsPerStep, rowsMax) / rowsPerStep);
   const size = { limit: steps * rowsPerStep, pagesMax: steps * pagesPerStep };
   const { value, problem } = useLive(
-    (stop, allowStale) => readListing({ ...filters, ...size, allowStale, signal: stop }, sort),
+    (stop, allowStale) =>
+      readListing({ ...filters, ...size, markRunning: true, allowStale, signal: stop }, sort),
     [list, steps],
   );
   const shown = useMemo<{ listing?: Listing }>(() => ({}), [selection]);
@@ -40,7 +39,7 @@ export function useListing(filters: ConversationsOptions, sort: string): ListSta
   const isLoading = value === undefined && problem === undefined;
   // Each loading begins at the top. Doubling keeps the sum of that work in proportion to the rows.
   const loadMore = (): void => {
-    if (!isLoading) extended.value = { list, steps: 2 * steps };
+    if (!isLoading) amendAddress({ shown: `${2 * size.limit}` });
   };
   return { listing: shown.listing, problem, isLoading, loadMore };
 }
@@ -51,7 +50,9 @@ async function readListing(options: ConversationsOptions, sort: string): Promise
   const isEmpty = page.conversations.length === 0 && page.nextPageToken === "" && page.gaps.length === 0;
   // The page must not say that nothing matches while rows are behind.
   if (isEmpty && isBehind(page)) return await readListing({ ...options, allowStale: false }, sort);
-  if (!isEmpty || options.during === undefined) return { ...page, sort, isOfAllTime: false };
+  // The link of a tab or a bar that counts nothing must open nothing.
+  const isOfFigure = ["day", "failed", "waiting", "feedback"].some((name) => parameter(name) !== "");
+  if (!isEmpty || isOfFigure || options.during === undefined) return { ...page, sort, isOfAllTime: false };
   return {
     ...(await ledger.conversations({ ...options, sort, during: undefined, allowStale: false })),
     sort,

@@ -9,7 +9,7 @@ import {
   SaveEvidence,
   unwitnessedWords,
 } from "../proof/save-evidence.tsx";
-import { fileName } from "../proof/save.ts";
+import { fileName } from "../proof/file-name.ts";
 import { Command } from "../shell/copy.tsx";
 import { pageLink } from "../shell/router.ts";
 import { serverUrl } from "../shell/server.ts";

@@ -6,6 +6,7 @@
 
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { limits } from "../../src/core/limits.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { type Parent, submitted, Text } from "../shell/parts.tsx";
 import { changedLink, environment, go, parameter, parameters } from "../shell/router.ts";
@@ -27,7 +28,10 @@ export function FilterRow({
   return (
     <div class="filter-row" role="group" aria-label="Narrow by">
       <AgentChoice agents={choices?.agents ?? []} />
-      <UserField />
+      {(choices?.agents.length ?? 0) >= limits.filterChoicesMax && (
+        <TypedFilter name="agent" label="Other agent" hint="Other agent" />
+      )}
+      <TypedFilter name="user" label="User" hint="User id" />
       <LabelMenu choices={choices} linkWith={(label) => changedLink({ label })} />
       {children}
     </div>
@@ -82,16 +86,20 @@ function AgentChoice({ agents }: { readonly agents: readonly string[] }): JSX.El
   );
 }
 
-/** The chosen user becomes a chip, like a label. */
-function UserField(): JSX.Element {
+/** The field is emptied once the address has its value. */
+function TypedFilter({
+  name,
+  label,
+  hint,
+}: Readonly<Record<"name" | "label" | "hint", string>>): JSX.Element {
   const form = useRef<HTMLFormElement>(null);
-  useLayoutEffect(() => form.current?.reset(), [parameter("user")]);
+  useLayoutEffect(() => form.current?.reset(), [parameter(name)]);
   return (
-    <form ref={form} onSubmit={submitted((field) => go(changedLink({ user: field("user").trim() })))}>
+    <form ref={form} onSubmit={submitted((field) => go(changedLink({ [name]: field(name).trim() })))}>
       <input
-        name="user"
-        aria-label="User"
-        placeholder="User id"
+        name={name}
+        aria-label={label}
+        placeholder={hint}
         required
         maxLength={1024}
         autocomplete="off"

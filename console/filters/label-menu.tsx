@@ -1,7 +1,8 @@
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { splitLabel } from "../../src/core/labels.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
+import { count } from "../shell/format.ts";
 import { Menu } from "../shell/menu.tsx";
 import { submitted, Text } from "../shell/parts.tsx";
 import { go, parameters } from "../shell/router.ts";
@@ -21,22 +22,30 @@ export function LabelMenu({ choices, linkWith }: LabelMenuProps): JSX.Element {
   const [typed, setTyped] = useState("");
   const linkOf = (label: string): string => linkWith(withLabel(parameters("label"), label));
   const wanted = typed.trim().toLowerCase();
-  const offers = labelsOf(choices).filter((label) => label.toLowerCase().includes(wanted));
+  const offers = labelsOf(choices).filter((label) =>
+    wanted.includes("=") ? label.toLowerCase().startsWith(wanted) : label.toLowerCase().includes(wanted),
+  );
   const groups = [...Map.groupBy(offers, (label) => splitLabel(label).name)];
-  const isCut =
-    choices?.labels.some(({ hasMore }) => hasMore) === true ||
-    groups.length > namesShownMax ||
-    groups.some(([, own]) => own.length > valuesShownMax);
+  const isCut = choices?.labels.some(({ hasMore }) => hasMore) === true || groups.length > namesShownMax;
+  const shownMax = groups.length === 1 ? Infinity : valuesShownMax;
   const onlyOffer = offers.length === 1 && !typed.includes("=") ? offers[0] : undefined;
   const add = submitted(() => {
     go(linkOf(onlyOffer ?? typed.replace(/\s*=\s*/, "=").trim()));
     setTyped("");
   });
+  const field = useRef<HTMLInputElement>(null);
+  const showOnly = (name: string, event: Event): void => {
+    // A click that reaches the menu closes it.
+    event.stopPropagation();
+    field.current?.focus();
+    setTyped(`${name}=`);
+  };
   return (
     <div class="label-menu">
       <Menu label="Label">
         <form onSubmit={add}>
           <input
+            ref={field}
             aria-label="Label as name=value"
             placeholder="release=1.5"
             title="A name, an equals sign and a value, such as release=1.5"
@@ -55,7 +64,7 @@ export function LabelMenu({ choices, linkWith }: LabelMenuProps): JSX.Element {
           <b key={name}>
             <Text of={name} />
           </b>,
-          ...own.slice(0, valuesShownMax).map((label) => (
+          ...own.slice(0, shownMax).map((label) => (
             <a
               key={label}
               href={linkOf(label)}
@@ -67,10 +76,15 @@ export function LabelMenu({ choices, linkWith }: LabelMenuProps): JSX.Element {
               <Text of={splitLabel(label).value} />
             </a>
           )),
+          own.length > shownMax && (
+            <button type="button" onClick={(event) => showOnly(name, event)}>
+              {count(own.length - shownMax)} more
+            </button>
+          ),
         ])}
         {isCut && <small class="muted">There are more. Type any label as name=value.</small>}
         {choices !== undefined && offers.length === 0 && !isCut && (
-          <small class="muted">The newest conversations have no {wanted && "such "}label.</small>
+          <small class="muted">These conversations have no {wanted && "such "}label.</small>
         )}
       </Menu>
     </div>

@@ -12,7 +12,7 @@ import { Badge, Heading, Problem, Table, Text, Time, type Tone } from "../shell/
 import { contextLink, go, pageLink, parameter } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { Figures } from "./figures.tsx";
-import { readMetrics } from "./metrics.ts";
+import { readMetrics, silentNodesText, withTimeLimit } from "./metrics.ts";
 
 const membersPerStep = 100;
 /** Every replica of each is asked. */
@@ -34,14 +34,14 @@ const agreements: Readonly<Partial<Record<CopiesAgreement, readonly [Tone, strin
 export function ClusterPage(): JSX.Element {
   const [shownMax, setShownMax] = useState(membersPerStep);
   const { value, problem } = useLoaded(
-    async (signal) => ({
-      ...(await ledger.membership.members({ signal })),
-      metrics: await readMetrics(signal),
-    }),
+    async (stop) => {
+      const signal = withTimeLimit(stop);
+      return { metrics: await readMetrics(signal), ...(await ledger.membership.members({ signal })) };
+    },
     [],
     2000,
   );
-  if (value === undefined)
+  if (value === undefined || problem !== undefined)
     return (
       <>
         <Heading title="Cluster" />
@@ -51,6 +51,11 @@ export function ClusterPage(): JSX.Element {
   const { gossip, members, metrics } = value;
   const hasReplicas = gossip?.on === true;
   const inState = (wanted: MemberState): number => members.filter(({ state }) => state === wanted).length;
+  const silent = silentNodesText(metrics);
+  const isDegraded =
+    silent !== undefined ||
+    members.some(({ readOnly }) => readOnly) ||
+    metrics.sum("led_contexts_short") + metrics.sum("scrub_damaged") > 0;
   const figures = {
     "Nodes alive": `${count(inState(MemberState.ALIVE))} of ${count(members.length - inState(MemberState.LEFT))}`,
     ...(hasReplicas &&
@@ -62,8 +67,10 @@ export function ClusterPage(): JSX.Element {
   };
   return (
     <>
-      <Heading title="Cluster" />
-      <Problem text={problem} />
+      <Heading title="Cluster">
+        <span role="status">{badgeOf(isDegraded ? ["warn", "degraded"] : ["good", "healthy"])}</span>
+      </Heading>
+      <Problem text={silent} />
       <Figures of={figures} />
       <h2>Members</h2>
       <Table
@@ -172,7 +179,7 @@ function Replicas(): JSX.Element {
 
 function Copies({ contextId }: { readonly contextId: string }): JSX.Element {
   const { value, problem } = useLoaded<ContextStatus>(
-    (signal) => ledger.cluster.status(contextId, { signal }),
+    (signal) => ledger.cluster.status(contextId, { signal: withTimeLimit(signal) }),
     [],
     3000,
   );

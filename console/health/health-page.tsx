@@ -5,7 +5,7 @@ import { Badge, Heading, Problem, Table, Text, type Tone } from "../shell/parts.
 import { may, mayMonitor, textOf } from "../shell/server.ts";
 import { Chart, Figures, pointsMax } from "./figures.tsx";
 import { Consumers, Indexes } from "./lags.tsx";
-import { type Metrics, readMetrics } from "./metrics.ts";
+import { type Metrics, readMetrics, silentNodesText, withTimeLimit } from "./metrics.ts";
 
 interface Health {
   /** The lines of `/readyz`. */
@@ -27,7 +27,7 @@ export function HealthPage(): JSX.Element {
           <Badge tone={worst}>{words[worst]}</Badge>
         </span>
       </Heading>
-      <Problem text={problem} />
+      <Problem text={problem ?? (value && silentNodesText(value.metrics))} />
       {value !== undefined && problem === undefined && <Details {...value} />}
     </>
   );
@@ -71,16 +71,17 @@ function Details({ checks, metrics, points }: Health): JSX.Element {
 
 async function readHealth(signal: AbortSignal, before: Health | undefined): Promise<Health> {
   if (!mayMonitor()) throw new Error("This page needs a token with the scope monitor.");
-  // A server that hangs must not go on looking ready.
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(10_000)]);
+  const limited = withTimeLimit(signal);
   const [lines, metrics] = await Promise.all([
     textOf("/readyz", { signal: limited }, 503),
     readMetrics(limited),
   ]);
+  const silent = silentNodesText(metrics);
   const checks = [...lines.matchAll(/^\[([-+!])\](\S+) (?:degraded: |ok$)?(.*)$/gm)].map(
     ([, sign, name = "", detail = ""]) => {
       const tone: Tone = sign === "+" ? "good" : sign === "!" ? "warn" : "bad";
-      return { tone, name, detail };
+      // This node is ready without the others, but the cluster is not well.
+      return { tone: name === "members" && tone === "good" && silent ? "warn" : tone, name, detail } as const;
     },
   );
   const points = before === undefined ? [] : [...before.points, pointBetween(before.metrics, metrics)];

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Consumer, ConsumerLag } from "../../src/gen/converge/ledger/v1/consumer_pb.ts";
-import { count, roughly, size } from "../shell/format.ts";
+import { count, durationText, size } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Problem, Table, Text, Time } from "../shell/parts.tsx";
 import { ledger } from "../shell/server.ts";
@@ -96,7 +96,7 @@ function consumerLag({ entries, lowerBound, seconds }: ConsumerLag): JSX.Element
         {lowerBound && "at least "}
         {count(entries)} behind
       </Badge>{" "}
-      <span class="muted">the oldest for {age(seconds)}</span>
+      <span class="muted">the oldest for {durationText(1000 * seconds)}</span>
     </>
   );
 }
@@ -107,14 +107,4 @@ function entriesBehind(entries: number): JSX.Element {
   ) : (
     <Badge tone="plain">{count(entries)} behind</Badge>
   );
-}
-
-function age(seconds: number): string {
-  const units = [
-    [86_400, "days"],
-    [3600, "hours"],
-    [60, "minutes"],
-  ] as const;
-  const [length, unit] = units.find(([each]) => seconds >= 2 * each) ?? [1, "s"];
-  return `${roughly(Math.round(seconds / length))} ${unit}`;
 }

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
-import { type Bar, Chart } from "../chart/chart.tsx";
-import { periodOf, unitMs } from "../chart/periods.ts";
+import { Chart } from "../chart/chart.tsx";
+import { type Bar, periodOf, unitMs } from "../chart/periods.ts";
 import { count } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem } from "../shell/parts.tsx";
@@ -80,14 +80,33 @@ async function countFitting(prefix: string, signal: AbortSignal): Promise<Counte
 }
 
 async function countSpan(prefix: string, span: Span, signal: AbortSignal): Promise<Counted> {
-  const stepMs = unitMs[span.unit];
-  const fromMs = periodOf(Date.now(), span.unit).toMs - span.steps * stepMs;
-  const query = { prefix, from_ms: `${fromMs}`, step_ms: `${stepMs}`, steps: `${span.steps}` };
-  const { counts, gaps } = await readOverview("activity", query, signal);
-  const bars = counts.map((value, step) => ({
-    fromMs: fromMs + step * stepMs,
-    toMs: fromMs + (step + 1) * stepMs,
-    value,
-  }));
-  return { span, bars, total: counts.reduce((sum, value) => sum + value, 0), gaps };
+  const bars: Bar[] = [];
+  const gaps = new Set<string>();
+  for (const { fromMs, stepMs, steps } of runsOf(span)) {
+    const query = { prefix, from_ms: `${fromMs}`, step_ms: `${stepMs}`, steps: `${steps}` };
+    const answer = await readOverview("activity", query, signal);
+    for (const [step, value] of answer.counts.entries())
+      bars.push({ fromMs: fromMs + step * stepMs, toMs: fromMs + (step + 1) * stepMs, value });
+    for (const gap of answer.gaps) gaps.add(gap);
+  }
+  return { span, bars, total: bars.reduce((sum, { value }) => sum + value, 0), gaps: [...gaps] };
+}
+
+interface Run {
+  readonly fromMs: number;
+  readonly stepMs: number;
+  readonly steps: number;
+}
+
+/** The server counts in equal steps, and a day or week in which the clocks change has another length. Oldest first. */
+function runsOf({ unit, steps }: Span): Run[] {
+  const runs: Run[] = [];
+  for (let step = 0; step < steps; step += 1) {
+    const [later] = runs;
+    const { fromMs, toMs } = periodOf(later === undefined ? Date.now() : later.fromMs - 1, unit);
+    const stepMs = (later?.fromMs ?? toMs) - fromMs;
+    if (later?.stepMs === stepMs) runs[0] = { fromMs, stepMs, steps: later.steps + 1 };
+    else runs.unshift({ fromMs, stepMs, steps: 1 });
+  }
+  return runs;
 }

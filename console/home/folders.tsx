@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { isListed } from "../contexts/is-listed.ts";
 import { count, counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
@@ -13,12 +14,13 @@ export function Folders({ prefix }: { readonly prefix: string }): JSX.Element | 
     [prefix],
     10_000,
   );
-  if (problem === undefined && (value === undefined || value.folders.length === 0)) return null;
+  const folders = value?.folders.filter((folder) => isListed(folder.prefix, prefix)) ?? [];
+  if (problem === undefined && folders.length === 0) return null;
   return (
     <section class="folders" aria-labelledby="folders-title">
       <h2 id="folders-title">Folders</h2>
       <ul class="card">
-        {value?.folders.map((folder) => (
+        {folders.map((folder) => (
           <li key={folder.prefix}>
             <a href={pageLink("contexts", { prefix: folder.prefix, span: parameter("span") })}>
               <Text of={folder.prefix.slice(prefix.lastIndexOf("/") + 1)} />

@@ -5,7 +5,6 @@
  */
 
 import { identify, textOf } from "../shell/server.ts";
-import { plainLine } from "./plain-line.ts";
 
 export interface Answers {
   readonly activity: { readonly counts: readonly number[]; readonly gaps: readonly string[] };
@@ -40,7 +39,5 @@ export async function readOverview<Part extends keyof Answers>(
     await identify(signal);
     return await read();
   });
-  const plain = (name: string, value: unknown): unknown =>
-    name === "text" && typeof value === "string" ? plainLine(value) : value;
-  return JSON.parse(text, plain) as Answers[Part];
+  return JSON.parse(text) as Answers[Part];
 }

@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
 import { parseReference, referenceText } from "../../src/core/causes.ts";
+import { isListed } from "../contexts/is-listed.ts";
 import { useAction, useLoaded } from "../shell/loading.ts";
 import { Problem, submitted, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink, environment, go, pageLink, searchLink } from "../shell/router.ts";
@@ -92,7 +93,7 @@ export async function entryNamed(text: string, signal: AbortSignal): Promise<Sho
 /** Returns the first contexts whose ids begin with `start`, after their folders if `start` ends in the name of one. */
 async function contextsFrom(start: string, signal: AbortSignal): Promise<Shortcut[]> {
   const contexts = await Array.fromAsync(ledger.list({ prefix: start, limit: contextsMax, signal }));
-  const ids = contexts.map(({ contextId }) => contextId);
+  const ids = contexts.map(({ contextId }) => contextId).filter((id) => isListed(id, start));
   const folders = new Set(ids.map((id) => id.slice(0, id.indexOf("/", start.length - 1) + 1)));
   folders.delete("");
   return [

@@ -51,7 +51,14 @@ function element(node: Node): ComponentChildren {
   const children = node.children.map(element);
   // A stored heading is no part of the outline of the page.
   if (Tag === "heading") return <p class="title">{children}</p>;
-  if (Tag === "ol") return <ol start={start}>{children}</ol>;
+  if (Tag === "ol") {
+    const isWide = (start ?? 1) + children.length > 100;
+    return (
+      <ol start={start} class={isWide ? "long-numbers" : undefined}>
+        {children}
+      </ol>
+    );
+  }
   if (Tag === "table") return <table tabIndex={0}>{children}</table>;
   return <Tag class={align}>{children}</Tag>;
 }

@@ -28,7 +28,11 @@ export function Senders({ hideIfNone = false }: { readonly hideIfNone?: boolean 
       <Problem text={problem} />
       <ul class="card flush">
         {senders.map((sender) => (
-          <SenderItem key={`${sender.source} ${sender.prefix} ${sender.service}`} of={sender} />
+          <SenderItem
+            key={`${sender.source} ${sender.prefix} ${sender.service}`}
+            of={sender}
+            link={linkOf(sender, senders)}
+          />
         ))}
         {senders.length === 0 && problem === undefined && (
           <li class="muted">{value === undefined ? "Loading…" : "No data is stored that you may read."}</li>
@@ -39,7 +43,7 @@ export function Senders({ hideIfNone = false }: { readonly hideIfNone?: boolean 
   );
 }
 
-function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
+function SenderItem({ of: sender, link }: { readonly of: Sender; readonly link: string }): JSX.Element {
   const { source, prefix, service, conversations, others, instrumentations } = sender;
   const writers = instrumentations.map(({ name, version }) => `${name} ${version}`.trim());
   // Tenants may give their services the same name.
@@ -47,7 +51,7 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
   return (
     <li>
       <div class="heading">
-        <a href={linkOf(sender)}>
+        <a href={link}>
           <Text of={service || prefix || "Outside any folder"} />
         </a>
         <span class="muted grow">
@@ -67,15 +71,18 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
 
 function amountOf({ conversations, others, sampled }: Sender): string {
   const otherText = others > 0 ? `, ${count(others)} other` : "";
-  return `${counted(conversations, "conversation")}${otherText}${sampled ? " in the sample" : ""}`;
+  return `${sampled ? "at least " : ""}${counted(conversations, "conversation")}${otherText}`;
 }
 
-function linkOf({ source, prefix, service, conversations, lacks }: Sender): string {
+function linkOf({ source, prefix, service, conversations }: Sender, all: readonly Sender[]): string {
   if (conversations === 0)
     return service === "" ? pageLink("contexts", { prefix }) : tracesLink({ service, prefix });
-  // The filter `agent` does not know the service of a trace that names no conversation.
-  const agent = lacks.some(({ kind }) => kind === "conversation-id") ? "" : service;
-  return pageLink("conversations", { during: allTime, prefix, source, agent });
+  // A folder with a subfolder for each user is one sender, so a prefix alone is right unless another sender is below it.
+  const isShared = all.some(
+    (other) => other.source === source && other.prefix !== prefix && other.prefix.startsWith(prefix),
+  );
+  const sender = service !== "" || isShared ? prefix + service || "-" : "";
+  return pageLink("conversations", { during: allTime, prefix, source, sender });
 }
 
 function Proposal({ of: { attributes, proposal } }: { readonly of: Sender }): JSX.Element | null {

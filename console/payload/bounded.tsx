@@ -8,6 +8,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { count } from "../shell/format.ts";
 import { type Parent, Text } from "../shell/parts.tsx";
+import { showsExact } from "../shell/preferences.ts";
 import { partOf } from "../../src/core/json-view.ts";
 
 interface PagedProps {
@@ -20,7 +21,7 @@ interface PagedProps {
 /** Shows `step` items at a time. */
 export function Paged({ of, step, show }: PagedProps): JSX.Element {
   const [part, setPart] = useState(1);
-  const [shown, total] = useMemo(() => show((part - 1) * step, part * step), [of, part]);
+  const [shown, total] = useMemo(() => show((part - 1) * step, part * step), [of, part, showsExact.value]);
   const last = Math.ceil(total / step) || 1;
   const turn = (to: number): void => setPart(Math.max(1, Math.min(last, Math.trunc(to))));
   if (part > last) turn(last);

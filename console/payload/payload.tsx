@@ -12,6 +12,7 @@ import { Messages } from "../conversation/messages.tsx";
 import { messagesIn } from "../../src/readers/formats/plain/reader.ts";
 import { save } from "../proof/save.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
+import { showsExact } from "../shell/preferences.ts";
 import { Hex, Picture } from "./binary.tsx";
 import { LongText } from "./bounded.tsx";
 import { shortened } from "../../src/core/json-view.ts";
@@ -42,7 +43,7 @@ export function Summary({ entry }: { readonly entry: Entry }): JSX.Element {
         <Text of={line} />
       </span>
     );
-  }, [entry]);
+  }, [entry, showsExact.value]);
 }
 
 export function Payload({ entry, isWhole = false }: PayloadProps): JSX.Element {

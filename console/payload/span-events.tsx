@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import { type Json, textOf } from "../../src/core/json-view.ts";
-import { dateOf } from "../shell/format.ts";
+import { dateOf, exactTime } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { Fold, LongText, Paged } from "./bounded.tsx";
 import { fieldsOf, lineOf, membersOf } from "./json.ts";
@@ -83,9 +83,9 @@ function SpanEvent({ of, startNs, opens = false }: EventsProps): JSX.Element {
 }
 
 function EventTime({ ns, startNs }: Readonly<Record<"ns" | "startNs", bigint>>): JSX.Element {
-  const time = dateOf(ns).toISOString();
+  const date = dateOf(ns);
   return (
-    <time class="muted" dateTime={time} title={time}>
+    <time class="muted" dateTime={date.toISOString()} title={exactTime(date)}>
       {ns < startNs ? "−" : "+"}
       {duration(Math.abs(Number(ns - startNs)))}
     </time>

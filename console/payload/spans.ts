@@ -4,7 +4,8 @@
  * @module
  */
 
-import { roughly } from "../shell/format.ts";
+import { exactDuration, roughly } from "../shell/format.ts";
+import { showsExact } from "../shell/preferences.ts";
 import type { Json } from "../../src/core/json-view.ts";
 import { nanosecondsOf } from "../../src/readers/formats/otel/telemetry-record.ts";
 import { fieldsOf, itemsOf, lineOf, membersOf } from "./json.ts";
@@ -125,6 +126,7 @@ function treeOf<Of extends Span>(spans: readonly Of[]): Row<Of>[] {
 
 export function duration(ns: number | undefined): string {
   if (ns === undefined) return "no end";
+  if (showsExact.value) return exactDuration(ns / 1e6);
   if (ns < 1e9) return `${roughly(ns / 1e6)} ms`;
   return ns < 600e9 ? `${roughly(ns / 1e9)} s` : `${roughly(ns / 60e9)} min`;
 }

@@ -7,11 +7,11 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { counted } from "../../src/core/counted.ts";
-import { save } from "../proof/save.ts";
+import { download, DownloadError } from "../shell/download.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { searchLink } from "../shell/router.ts";
-import { fetchFromServer, serverUrl } from "../shell/server.ts";
+import { explain, serverUrl } from "../shell/server.ts";
 import {
   applicationsOf,
   type People,
@@ -22,12 +22,9 @@ import {
   queryOf,
 } from "./erasure.ts";
 
-/** A gap that is met on the way breaks the answer off. */
-const brokenText = "The download broke off: the server has stopped, or a part cannot be read.";
-
 export function Download({ person }: { readonly person: Person }): JSX.Element {
   const { prefix: widest = "" } = person;
-  const { value: plan, problem } = useLoaded<Plan>((signal) => planEverywhere(person, signal), []);
+  const { value: plan, problem, retry } = useLoaded<Plan>((signal) => planEverywhere(person, signal), []);
   const folders =
     plan && (plan.applications.length < 2 ? [] : applicationsOf(plan).map(({ prefix }) => prefix));
   const [picked, pick] = useState<string>();
@@ -39,7 +36,7 @@ export function Download({ person }: { readonly person: Person }): JSX.Element {
   );
   return (
     <section class="card page" aria-label="Download">
-      <Problem text={problem} />
+      <Problem text={problem} onRetry={retry} />
       {folders === undefined && problem === undefined && <p role="status">Planning…</p>}
       {folders !== undefined && folders.length > 0 && (
         <p class="row">
@@ -57,7 +54,10 @@ export function Download({ person }: { readonly person: Person }): JSX.Element {
 
 function Copy({ person }: { readonly person: People }): JSX.Element {
   const [allowsGaps, setAllowsGaps] = useState(false);
-  const { value: result } = useLoaded<Result>((signal) => download(person, allowsGaps, signal), [allowsGaps]);
+  const { value: result, retry } = useLoaded<Result>(
+    (signal) => saveCopy(person, allowsGaps, signal),
+    [allowsGaps],
+  );
   if (result === undefined) return <p role="status">Making the copy…</p>;
   if (result.problem === undefined)
     return (
@@ -74,7 +74,7 @@ function Copy({ person }: { readonly person: People }): JSX.Element {
     );
   return (
     <>
-      <Problem text={result.problem} />
+      <Problem text={result.problem} onRetry={retry} />
       {result.mayHaveGaps === true && !allowsGaps && (
         <p>
           <button type="button" onClick={() => setAllowsGaps(true)}>
@@ -113,21 +113,16 @@ interface Result {
   readonly doubtful?: number;
 }
 
-async function download(person: People, allowsGaps: boolean, signal: AbortSignal): Promise<Result> {
+async function saveCopy(person: People, allowsGaps: boolean, signal: AbortSignal): Promise<Result> {
   const query = new URLSearchParams({ ...queryOf(person), allow_gaps: String(allowsGaps) });
+  const name = `personal-data-${person.user}${allowsGaps ? "-incomplete" : ""}.zip`;
   try {
-    const answer = await fetchFromServer(`${serverUrl}/v1/export?${query}`, { signal });
-    if (answer.ok) {
-      save(`personal-data-${person.user}${allowsGaps ? "-incomplete" : ""}.zip`, await answer.blob());
-      return {
-        groupChats: Number(answer.headers.get("Ledger-Group-Chats")),
-        doubtful: Number(answer.headers.get("Ledger-Doubtful-Contexts")),
-      };
-    }
-    const { detail, reason } = (await answer.json()) as { detail?: string; reason?: string };
-    const problem = detail ?? `The server has answered with status ${answer.status}.`;
-    return { problem, mayHaveGaps: reason === "EXPORT_INCOMPLETE" };
-  } catch {
-    return { problem: brokenText, mayHaveGaps: true };
+    const headers = await download({ name, url: `${serverUrl}/v1/export?${query}` }, signal);
+    return {
+      groupChats: Number(headers.get("Ledger-Group-Chats")),
+      doubtful: Number(headers.get("Ledger-Doubtful-Contexts")),
+    };
+  } catch (error) {
+    return { problem: explain(error), mayHaveGaps: error instanceof DownloadError && error.mayHaveGaps };
   }
 }

@@ -11,6 +11,8 @@ import { encodeUtf8, withoutControls } from "../../src/core/utf8.ts";
 import { Remarks } from "../shell/lists.tsx";
 import { useAction, useLoaded } from "../shell/loading.ts";
 import { Problem, submitted, Text } from "../shell/parts.tsx";
+import { pageLink } from "../shell/router.ts";
+import { mayMonitor } from "../shell/server.ts";
 import { extentText, pendingTexts, type Stay } from "./erasure-parts.tsx";
 import { ErasurePlan } from "./erasure-plan.tsx";
 import { ErasureResult } from "./erasure-result.tsx";
@@ -81,7 +83,11 @@ function Attempts(props: Props & { readonly onChosen: (subject: Subject) => void
 
   if (outcome !== undefined) return <ErasureResult outcome={outcome} onRepeat={planAgain} />;
   if (shown.current === undefined)
-    return problem === undefined ? <p role="status">Planning…</p> : <Problem text={problem} />;
+    return problem === undefined ? (
+      <p role="status">Planning…</p>
+    ) : (
+      <Problem text={problem} onRetry={planAgain} />
+    );
   if (plan?.unrelatedUsers !== undefined && "conversationId" in subject)
     return (
       <p class="row">
@@ -96,7 +102,8 @@ function Attempts(props: Props & { readonly onChosen: (subject: Subject) => void
         </button>
       </p>
     );
-  const isReady = plan !== undefined && plan.refusal === undefined && extentText(plan) !== "";
+  const isEmpty = extentText(shown.current) === "";
+  const isReady = plan !== undefined && plan.refusal === undefined;
   return (
     <fieldset class="erasing page" disabled={action.isBusy}>
       {earlier && (
@@ -113,14 +120,54 @@ function Attempts(props: Props & { readonly onChosen: (subject: Subject) => void
         ticked={ticked}
         onTicked={setTicked}
       />
-      <Problem text={problem ?? plan?.refusal ?? action.problem} />
-      <Confirmation
-        wanted={confirmation}
-        isReady={isReady}
-        isBusy={action.isBusy}
-        onConfirmed={onConfirmed}
+      <Problem
+        text={problem ?? plan?.refusal ?? action.problem}
+        onRetry={problem === undefined ? undefined : planAgain}
       />
+      {plan !== undefined && attempt > 0 && isEmpty && <NothingLeft plan={plan} earlier={earlier} />}
+      {plan !== undefined && plan.gaps.length > 0 && (
+        <p>
+          <button type="button" onClick={planAgain}>
+            Plan again
+          </button>
+        </p>
+      )}
+      {!isEmpty && (
+        <Confirmation
+          wanted={confirmation}
+          isReady={isReady}
+          isBusy={action.isBusy}
+          onConfirmed={onConfirmed}
+        />
+      )}
     </fieldset>
+  );
+}
+
+/** Tells what is still to do after an attempt, if a new plan has nothing to erase. */
+function NothingLeft(props: {
+  readonly plan: Plan;
+  readonly earlier: ErasureReport | undefined;
+}): JSX.Element {
+  const nodes = props.earlier?.pending.map(({ node }) => node || "the server") ?? [];
+  if (props.plan.gaps.length > 0)
+    return (
+      <p role="status" class="caution bad">
+        Nothing more can be erased now. Remove the cause of each gap, and plan again.
+      </p>
+    );
+  return (
+    <p role="status" class={`caution ${nodes.length === 0 ? "good" : "warn"}`}>
+      Nothing is left to erase.{" "}
+      {nodes.length > 0 && (
+        <>
+          <Text
+            of={`The erasure is recorded for ${nodes.join(", ")}, and needs no repetition: it is carried out once the cause above is removed.`}
+          />{" "}
+          {mayMonitor() && <a href={pageLink("health")}>Check Health</a>}
+        </>
+      )}
+    </p>
   );
 }
 

@@ -21,7 +21,7 @@ import {
 } from "./erasure.ts";
 
 export function Forget({ person }: { readonly person: Person }): JSX.Element {
-  const { value: plan, problem } = useLoaded<Plan>((signal) => planEverywhere(person, signal), []);
+  const { value: plan, problem, retry } = useLoaded<Plan>((signal) => planEverywhere(person, signal), []);
   return (
     <section class="card page">
       <div>
@@ -31,7 +31,7 @@ export function Forget({ person }: { readonly person: Person }): JSX.Element {
           <a href={searchLink({ q: `"${person.user.replaceAll('"', " ")}"` })}>search for the id</a>.
         </p>
       </div>
-      <Problem text={problem} />
+      <Problem text={problem} onRetry={retry} />
       {plan === undefined && problem === undefined && <p role="status">Planning…</p>}
       {plan !== undefined && <Choice person={person} plan={plan} />}
     </section>

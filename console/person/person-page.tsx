@@ -87,11 +87,15 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
   const label = environment.value || undefined;
   const filters = { ...person, during, label, timeZone };
   const usage = useLoaded<UsageReport>((signal) => ledger.usage({ ...filters, signal }), [during, label]);
-  const { value: list, problem } = useLoaded<ConversationPage>(
-    (signal) => ledger.conversations({ ...filters, sort, limit: rowsMax, signal }),
+  const {
+    value: list,
+    problem,
+    retry,
+  } = useLoaded<ConversationPage>(
+    (signal) => ledger.conversations({ ...filters, sort, limit: rowsMax, markRunning: true, signal }),
     [during, label, sort],
   );
-  if (problem !== undefined) return <Problem text={problem} />;
+  if (problem !== undefined) return <Problem text={problem} onRetry={retry} />;
   if (list === undefined)
     return (
       <p role="status" class="muted">
@@ -103,7 +107,7 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
   if (list.behind?.notice) gaps.add(list.behind.notice);
   return (
     <>
-      <Problem text={usage.problem} />
+      <Problem text={usage.problem} onRetry={usage.retry} />
       <Remarks name="Gaps" tone="problem" texts={[...gaps]} />
       {list.conversations.length === 0 ? (
         <p class="card">

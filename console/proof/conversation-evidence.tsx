@@ -41,7 +41,11 @@ export function ConversationEvidence({ id }: { readonly id: string }): JSX.Eleme
   });
   const [isHeldUp, setHeldUp] = useState(false);
   const [saved, setSaved] = useState<Prepared>();
-  const { value: file, problem } = useLoaded<Prepared>(
+  const {
+    value: file,
+    problem,
+    retry,
+  } = useLoaded<Prepared>(
     (signal) =>
       prepare(id, { ...choices, signal, onWait: () => setHeldUp(true) }).catch((error: unknown) => {
         if (isHeldUpByWitnesses(error)) setHeldUp(true);
@@ -77,7 +81,7 @@ export function ConversationEvidence({ id }: { readonly id: string }): JSX.Eleme
       {choice("complete", "Complete: every entry, also notes, configuration and other people's spans")}
       {isHeldUp && choice("unwitnessed", "Without witnesses")}
       {file && <Contents of={file} />}
-      <Problem text={problem} />
+      <Problem text={problem} onRetry={retry} />
       <p class="heading">
         <button type="button" class="primary" disabled={file === undefined} onClick={onSave}>
           Save the file

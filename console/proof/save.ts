@@ -1,12 +1,4 @@
-/** Returns a name that is one visible file on every system, and no option of a command. A long one keeps its end. */
-export function fileName(name: string): string {
-  return (
-    name
-      .replaceAll(/[^\w.-]+/g, "-")
-      .slice(-120)
-      .replace(/^[.-]+/, "") || "download"
-  );
-}
+import { fileName } from "./file-name.ts";
 
 /** Downloads a file. */
 export function save(name: string, blob: Blob): void {

@@ -5,14 +5,15 @@
  */
 
 import { useEffect, useMemo, useState } from "preact/hooks";
+import { addDecimals, type Decimal, parseDecimal, zero } from "../../src/core/decimal.ts";
 import { explain, textOf } from "../shell/server.ts";
 
 export interface Counted {
   /** The count or the sum of each group; null is the group of entries without the field. Several values are a JSON list. */
-  readonly groups: ReadonlyMap<string | null, number>;
-  readonly total: number;
+  readonly groups: ReadonlyMap<string | null, Decimal>;
+  readonly total: Decimal;
   /** Values of the summed field that are no numbers. */
-  readonly skipped: number;
+  readonly skipped: Decimal;
   readonly gaps: readonly string[];
   readonly notices: readonly string[];
   /** The path of the next part; undefined after the last. */
@@ -27,14 +28,14 @@ export interface Counting extends Counted {
 }
 
 interface Totals {
-  readonly count: number;
-  readonly sums: Readonly<Record<string, number>>;
+  readonly count: Decimal;
+  readonly sums: Readonly<Record<string, Decimal>>;
 }
 
 /** An answer of `GET /v1/count` with `group_by` and at most one `sum`. */
 interface Part extends Totals {
   readonly groups: readonly (Totals & { readonly group: Readonly<Record<string, string | null>> })[];
-  readonly skipped: Readonly<Record<string, number>>;
+  readonly skipped: Readonly<Record<string, Decimal>>;
   readonly gaps: readonly string[];
   readonly notices?: readonly string[];
   readonly next?: string;
@@ -47,8 +48,8 @@ const partsAtOnce = 2;
 export function useCounting(path: string): Counting {
   const [counted, setCounted] = useState<Counted>({
     groups: new Map(),
-    total: 0,
-    skipped: 0,
+    total: zero,
+    skipped: zero,
     gaps: [],
     notices: [],
     next: path,
@@ -60,7 +61,7 @@ export function useCounting(path: string): Counting {
   useEffect(() => {
     const run = async (): Promise<void> => {
       for (let [sum, parts] = [counted, 0]; sum.next !== undefined && parts < partsAtOnce; parts += 1) {
-        sum = added(sum, JSON.parse(await textOf(sum.next, { signal: stop.signal })) as Part);
+        sum = added(sum, JSON.parse(await textOf(sum.next, { signal: stop.signal }), asDecimal) as Part);
         setCounted(sum);
       }
     };
@@ -80,18 +81,23 @@ export function useCounting(path: string): Counting {
   };
 }
 
+/** Reads each number from its text. */
+function asDecimal(_: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return typeof value === "number" ? parseDecimal(context?.source ?? `${value}`, Infinity) : value;
+}
+
 function added(counted: Counted, part: Part): Counted {
-  const amount = ({ count, sums }: Totals): number => Object.values(sums)[0] ?? count;
+  const amount = ({ count, sums }: Totals): Decimal => Object.values(sums)[0] ?? count;
   const groups = new Map(counted.groups);
   for (const totals of part.groups) {
     const values = Object.values(totals.group);
     const name = values.length > 1 ? JSON.stringify(values) : (values[0] ?? null);
-    groups.set(name, (groups.get(name) ?? 0) + amount(totals));
+    groups.set(name, addDecimals(groups.get(name) ?? zero, amount(totals)));
   }
   return {
     groups,
-    total: counted.total + amount(part),
-    skipped: counted.skipped + (Object.values(part.skipped)[0] ?? 0),
+    total: addDecimals(counted.total, amount(part)),
+    skipped: addDecimals(counted.skipped, Object.values(part.skipped)[0] ?? zero),
     gaps: [...new Set([...counted.gaps, ...part.gaps])],
     notices: [...new Set([...counted.notices, ...(part.notices ?? [])])],
     next: part.next,

@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { type RemoteFile, useDownload } from "../shell/download.tsx";
 import { serverUrl } from "../shell/server.ts";
 import {
   filtersSteps,
@@ -12,19 +13,26 @@ import {
 const stepColumns = ["conversation", "user", "kind", "status", "tool", "model", "total_tokens", "error"];
 const spanColumns = ["service", "name", "status", "duration_ms", "model", "total_tokens", "conversation"];
 
-/** Plain links: the browser streams the answer to a file, and sends the cookie. */
 export function Downloads({ question }: { readonly question: Question }): JSX.Element {
-  const link = (more: Readonly<Record<string, string>>): string =>
-    `${serverUrl}/v1/entries?${new URLSearchParams([...selectionParameters(question), ...Object.entries(more)]).toString()}`;
+  const { linkTo, outcome } = useDownload();
+  const fileOf = (name: string, more: Readonly<Record<string, string>>): RemoteFile => {
+    const query = new URLSearchParams([...selectionParameters(question), ...Object.entries(more)]);
+    return { name, url: `${serverUrl}/v1/entries?${query}`, hasLines: true };
+  };
+  // CSV has no place to name a gap.
+  const withGaps = fileOf("entries-incomplete.jsonl", { format: "jsonl", allow_gaps: "true" });
+  const lines = { ...fileOf("entries.jsonl", { format: "jsonl" }), withGaps };
+  const table = { ...fileOf("entries.csv", { format: "csv", columns: columnsOf(question) }), withGaps };
   return (
     <div class="chips" role="group" aria-label="Download all matching entries">
       <span class="muted">Download all</span>
-      <a class="button" download="entries.jsonl" href={link({ format: "jsonl" })}>
+      <a class="button" {...linkTo(lines)}>
         JSON Lines
       </a>
-      <a class="button" download="entries.csv" href={link({ format: "csv", columns: columnsOf(question) })}>
+      <a class="button" {...linkTo(table)}>
         CSV
       </a>
+      {outcome}
     </div>
   );
 }

@@ -6,10 +6,16 @@
 
 import type { SearchHit } from "../../src/client/search.ts";
 import type { Entry } from "../../src/core/entry.ts";
+import { embeddedJson, fieldJsonOf, parsedForFields } from "../../src/core/payload.ts";
+import { decimalIn } from "../../src/core/tally.ts";
 import type { Entry as EntryMessage } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { stepValues } from "../../src/indexes/search/documents/step-fields.ts";
 import { indexedFieldsOf } from "../../src/indexes/search/documents/fields.ts";
+import { isIndexedMember } from "../../src/indexes/search/documents/indexed-fields.ts";
+import { type JsonFieldVisitor, visitJsonFields } from "../../src/indexes/search/documents/json-fields.ts";
 import { spanFieldsOf } from "../../src/readers/formats/otel/span-fields.ts";
+
+type Hit = Pick<SearchHit, "context" | "steps"> & { entry: EntryMessage };
 
 /** The values of each field. */
 export type Suggestions = ReadonlyMap<string, ReadonlySet<string>>;
@@ -62,9 +68,7 @@ export function fieldLabel(field: string): string {
   return namedFields.get(field) ?? namedSums.get(field) ?? field;
 }
 
-export function suggestionsOf(
-  hits: readonly (Pick<SearchHit, "context" | "steps"> & { entry: EntryMessage })[],
-): Suggestions {
+export function suggestionsOf(hits: readonly Hit[]): Suggestions {
   const suggestions = new Map(namedFields.keys().map((field) => [field, new Set(fixedValues[field])]));
   for (const { context, entry, steps = [] } of hits)
     for (const [field, value] of [
@@ -84,14 +88,25 @@ export function ownFields(suggestions: Suggestions): string[] {
   return [...suggestions.keys()].filter((field) => /^(?:meta|json)\./.test(field)).toSorted();
 }
 
-/** Numbers of more than 12 digits are times or ids. */
-export function summableFields(suggestions: Suggestions): string[] {
-  return ownFields(suggestions).filter((field) =>
-    suggestions
-      .get(field)
-      ?.values()
-      .every((value) => /^-?\d{1,12}(?:\.\d+)?$/.test(value)),
-  );
+/** Returns the fields of which a hit has a number, in alphabetical order. A sum leaves out their other values. */
+export function summableFields(hits: readonly Hit[]): string[] {
+  const fields = new Set<string>();
+  const visit = (field: string, value: string): boolean => {
+    if (decimalIn(value) !== undefined) fields.add(field);
+    return true;
+  };
+  const visitor: JsonFieldVisitor<string> = {
+    memberPath: (path, name) => (isIndexedMember(path.length, name) ? `${path}.${name}` : undefined),
+    embeddedJson: (text) => embeddedJson(text, parsedForFields),
+    visit,
+  };
+  for (const { entry, steps = [] } of hits) {
+    for (const [name, value] of Object.entries(entry.metadata)) visit(`meta.${name}`, value);
+    for (const [name, value] of steps.flatMap((step) => Object.entries(step)))
+      if (!namedFields.has(name)) visit(name, value);
+    visitJsonFields(visitor, fieldJsonOf(searchedEntry(entry)), "json");
+  }
+  return [...fields].toSorted();
 }
 
 /** Returns the fields `span.*` of an entry; none unless it is a span. */

@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import type { FoundEntry, SearchHit } from "../../src/client/search.ts";
 import { frameworkOf } from "../../src/readers/formats/recognise.ts";
 import { parseCauses, parseReference } from "../../src/core/causes.ts";
@@ -21,21 +21,12 @@ interface HitsProps {
   readonly words: string;
 }
 
-/** After Back, the hit that was opened has the focus again. */
 export function Hits({ hits, words }: HitsProps): JSX.Element {
   const terms = new Set(parseQueryText(words).words);
-  const list = useRef<HTMLOListElement>(null);
-  useEffect(() => {
-    const opened = hits.findIndex((hit) => nameOf(hit) === history.state);
-    list.current?.children[opened]?.querySelector("a")?.focus();
-  }, [hits]);
-  const remember = (hit: SearchHit, { target }: Event): void => {
-    if (target instanceof Element && target.closest("a") !== null) history.replaceState(nameOf(hit), "");
-  };
   return (
-    <ol class="hits card flush" aria-label="Hits" ref={list}>
+    <ol class="hits card flush" aria-label="Hits">
       {hits.map((hit) => (
-        <li key={nameOf(hit)} onClick={(event) => remember(hit, event)}>
+        <li key={nameOf(hit)}>
           <Hit hit={hit} terms={terms} words={words} />
         </li>
       ))}

@@ -1,17 +1,24 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { periodOf } from "../chart/periods.ts";
 import { submitted } from "../shell/parts.tsx";
 import { go, searchLink } from "../shell/router.ts";
+import { TimeField } from "../shell/time-field.tsx";
+import { addressTime, fieldTime, timeParameter } from "../shell/typed-time.ts";
 import { changed, type Changes, type Question, valueOf } from "./question.ts";
 
-const presets: ReadonlyMap<string, string> = new Map([
-  ["", "Any time"],
-  ["1h", "Last hour"],
-  ["00:00", "Today (UTC)"],
-  ["24h", "Last 24 hours"],
-  ["7d", "Last 7 days"],
-  ["30d", "Last 30 days"],
-]);
+function presetsOf(nowMs: number): ReadonlyMap<string, string> {
+  return new Map([
+    ["", "Any time"],
+    ["1h", "Last hour"],
+    [timeParameter(periodOf(nowMs, "day").fromMs), "Today"],
+    ["24h", "Last 24 hours"],
+    ["7d", "Last 7 days"],
+    ["30d", "Last 30 days"],
+  ]);
+}
+
+const timeNames = ["since", "until"];
 const typedRange = "typed";
 
 interface FormProps {
@@ -25,17 +32,26 @@ export function QuestionForm({ question, onRepeat }: FormProps): JSX.Element {
   const form = useRef<HTMLFormElement>(null);
   const [typingFor, setTypingFor] = useState<Question>();
   const since = valueOf(question, "since");
+  const presets = presetsOf(Date.now());
   const isTyped =
     typingFor === question || !presets.has(since) || question.has("until") || question.has("time");
   // Back and links change the address, and the fields follow it.
   useLayoutEffect(() => {
-    for (const input of form.current?.querySelectorAll("input") ?? [])
-      input.value = valueOf(question, input.name);
+    for (const input of form.current?.querySelectorAll("input") ?? []) {
+      const value = valueOf(question, input.name);
+      input.value = timeNames.includes(input.name) ? fieldTime(value) : value;
+      input.setCustomValidity("");
+    }
   }, [question]);
 
   const ask = (range: Changes): void => {
     const inputs = [...(form.current?.querySelectorAll("input") ?? [])];
-    const typed = Object.fromEntries(inputs.map(({ name, value }) => [name, value.trim()]));
+    const typed = Object.fromEntries(
+      inputs.map(({ name, value }) => [
+        name,
+        timeNames.includes(name) ? addressTime(value.trim()) : value.trim(),
+      ]),
+    );
     const link = searchLink(
       changed(question, { ...typed, ...(typed["prefix"] && { context: "" }), ...range }),
     );
@@ -71,8 +87,8 @@ export function QuestionForm({ question, onRepeat }: FormProps): JSX.Element {
       <button class="primary">Search</button>
       {isTyped && (
         <div class="row question-range">
-          <label class="grow">From (UTC){input("since", "2026-12-24 18:30, or 2d")}</label>
-          <label class="grow">Until (UTC){input("until", "now")}</label>
+          <TimeField name="since" label="From" hint="2026-12-24 18:30, or 2d" />
+          <TimeField name="until" label="Until" hint="now" />
           <label class="grow">Field with the time{input("time", "time of the append")}</label>
         </div>
       )}

@@ -7,7 +7,7 @@ import { Heading, Problem } from "../shell/parts.tsx";
 import { address, searchLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 import { Downloads } from "./downloads.tsx";
-import { suggestionsOf } from "./fields.ts";
+import { suggestionsOf, summableFields } from "./fields.ts";
 import { Filters } from "./filters.tsx";
 import { Gaps } from "./gaps.tsx";
 import { Hits } from "./hits.tsx";
@@ -55,6 +55,7 @@ export function SearchPage(): JSX.Element {
     [selection, pageToken, around, isOutside],
   );
   const suggestions = useMemo(() => suggestionsOf(result?.hits ?? []), [result]);
+  const summable = useMemo(() => summableFields(result?.hits ?? []), [result]);
 
   // A count begins after the hits have come, and only if it can find something. It lasts from page to page.
   const counted = useRef("");
@@ -82,7 +83,9 @@ export function SearchPage(): JSX.Element {
         <Filters question={question} suggestions={suggestions} />
       </div>
       <Problem text={problem} />
-      {hasMatches && isAsked && <Totals key={selection} question={question} suggestions={suggestions} />}
+      {hasMatches && isAsked && (
+        <Totals key={selection} question={question} suggestions={suggestions} summable={summable} />
+      )}
       <div class="search-summary">
         <p ref={summary} role="status" tabIndex={-1}>
           {problem === undefined && summaryOf(question, result)}

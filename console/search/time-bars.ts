@@ -4,9 +4,10 @@
  * @module
  */
 
+import { addDecimals, type Decimal, zero } from "../../src/core/decimal.ts";
 import { parseTime } from "../../src/core/time-text.ts";
 import {
-  type Period,
+  type Bar,
   periodOf,
   periodsOf,
   type TimeUnit,
@@ -14,6 +15,8 @@ import {
   unitFor,
   unitMs,
 } from "../chart/periods.ts";
+import { timeParameter } from "../shell/typed-time.ts";
+import { digitsOf } from "./amounts.ts";
 import { type Changes, type Question, valueOf } from "./question.ts";
 
 export interface TimeRange {
@@ -24,7 +27,7 @@ export interface TimeRange {
 
 export interface TimeBars {
   readonly unit: TimeUnit;
-  readonly bars: readonly (Period & { readonly value: number })[];
+  readonly bars: readonly Required<Bar>[];
 }
 
 const barsWanted = 100;
@@ -56,11 +59,11 @@ export function countedUnit(question: Question, { sinceMs, untilMs, nowMs }: Tim
 export function timeBars(
   question: Question,
   range: TimeRange,
-  groups: ReadonlyMap<string | null, number>,
+  groups: ReadonlyMap<string | null, Decimal>,
 ): TimeBars {
   const counted = countedUnit(question, range);
   const points = [...groups]
-    .flatMap(([label, value]) => (label === null ? [] : { timeMs: Date.parse(label), value }))
+    .flatMap(([label, value]) => (label === null ? [] : { timeMs: startOf(label), value }))
     .toSorted((a, b) => a.timeMs - b.timeMs);
   const firstMs = points[0]?.timeMs ?? range.sinceMs ?? range.untilMs ?? range.nowMs;
   const lastMs = points.at(-1)?.timeMs ?? range.untilMs ?? range.nowMs;
@@ -72,15 +75,16 @@ export function timeBars(
   const fromMs = Math.max(beginMs, firstMs - reachMs);
   const fitting = unitFor({ fromMs, toMs }, barsWanted);
   const unit = chosenUnit(question) ?? (unitMs[fitting] > unitMs[counted] ? fitting : counted);
-  const values = new Map<number, number>();
+  const values = new Map<number, Decimal>();
   for (const { timeMs, value } of points) {
     const start = periodOf(timeMs, unit).fromMs;
-    values.set(start, (values.get(start) ?? 0) + value);
+    values.set(start, addDecimals(values.get(start) ?? zero, value));
   }
   const periods = periodsOf({ fromMs: Math.max(fromMs, toMs - barsMax * unitMs[unit]), toMs }, unit);
-  const bars = periods
-    .slice(-barsMax)
-    .map((period) => ({ ...period, value: values.get(period.fromMs) ?? 0 }));
+  const bars = periods.slice(-barsMax).map((period) => {
+    const digits = digitsOf(values.get(period.fromMs) ?? zero);
+    return { ...period, value: Number(digits), digits };
+  });
   return { unit, bars };
 }
 
@@ -91,13 +95,13 @@ export function narrowed(
   toMs: number,
 ): Changes {
   return {
-    since: timeText(Math.max(fromMs, sinceMs)),
-    until: timeText(Math.min(toMs, untilMs)),
+    since: timeParameter(Math.max(fromMs, sinceMs)),
+    until: timeParameter(Math.min(toMs, untilMs)),
     group_by: "",
   };
 }
 
-/** Returns the shortest text that `parseTime` reads as this time. */
-function timeText(timeMs: number): string {
-  return new Date(timeMs).toISOString().replace(/(?:(?:(?:T00:00)?:00)?\.000)?Z$/, "");
+/** The label of an hour or a minute has its offset. That of a day or a month is in the reader's zone. */
+function startOf(label: string): number {
+  return Date.parse(label.includes("T") ? label : `${label.padEnd(10, "-01")}T00:00`);
 }

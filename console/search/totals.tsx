@@ -3,12 +3,13 @@ import { useMemo } from "preact/hooks";
 import { isOverlapGap } from "../../src/core/parsed-sentences.ts";
 import { Chart } from "../chart/chart.tsx";
 import { periodName, timeUnits } from "../chart/periods.ts";
-import { count } from "../shell/format.ts";
+import { count, timeZone } from "../shell/format.ts";
 import { Problem, Table, Text } from "../shell/parts.tsx";
 import { go, searchLink } from "../shell/router.ts";
+import { amountText, sizeOf } from "./amounts.ts";
 import { type Counting, useCounting } from "./counting.ts";
 import { FieldOptions } from "./field-options.tsx";
-import { fieldLabel, namedFields, namedSums, ownFields, type Suggestions, summableFields } from "./fields.ts";
+import { fieldLabel, namedFields, namedSums, ownFields, type Suggestions } from "./fields.ts";
 import { Gaps } from "./gaps.tsx";
 import {
   changed,
@@ -41,10 +42,12 @@ const combinationRowsMax = 200;
 interface TotalsProps {
   readonly question: Question;
   readonly suggestions: Suggestions;
+  /** The fields of which the hits have numbers. */
+  readonly summable: readonly string[];
 }
 
 /** Counts or sums of all entries that a question selects: over time, or by the values of a field. */
-export function Totals({ question, suggestions }: TotalsProps): JSX.Element {
+export function Totals({ question, suggestions, summable }: TotalsProps): JSX.Element {
   const [sum, groupBy] = [valueOf(question, "sum"), valueOf(question, "group_by")];
   const choose = (name: string, { value }: HTMLSelectElement): void =>
     go(searchLink(changed(question, { [name]: value, page: valueOf(question, "page") })));
@@ -54,7 +57,7 @@ export function Totals({ question, suggestions }: TotalsProps): JSX.Element {
         <select aria-label="Add up" value={sum} onChange={(event) => choose("sum", event.currentTarget)}>
           <FieldOptions
             named={new Map([["", countedName(question)], ...namedSums])}
-            found={[...summableFields(suggestions), sum]}
+            found={[...summable, sum]}
           />
         </select>
         <select
@@ -81,6 +84,7 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
   const parameters = selectionParameters(question);
   parameters.set("group_by", isOverTime ? countedUnit(question, range) : groupBy);
   if (sum !== "") parameters.set("sum", sum);
+  parameters.set("time_zone", timeZone);
   parameters.set("allow_gaps", "true");
   const counting = useCounting(`/v1/count?${parameters.toString()}`);
   const { overlaps = [], gaps = [] } = Object.groupBy(counting.gaps, (gap) =>
@@ -104,8 +108,10 @@ function Count({ question }: { readonly question: Question }): JSX.Element {
       ) : (
         <ByValue {...view} field={groupBy} />
       )}
-      {counting.skipped > 0 && (
-        <p class="totals-note">Values that are not numbers, and were left out: {count(counting.skipped)}.</p>
+      {counting.skipped.units > 0n && (
+        <p class="totals-note">
+          Values that are not numbers, and were left out: {amountText(counting.skipped)}.
+        </p>
       )}
     </>
   );
@@ -119,12 +125,12 @@ interface ProgressProps {
 
 function Progress({ counting, hasCopies }: ProgressProps): JSX.Element {
   const { total, next, isRunning, resume, stop } = counting;
-  const soFar = total === 0 ? "" : ` ${count(total)} so far`;
+  const soFar = total.units === 0n ? "" : ` ${amountText(total)} so far`;
   const unfinished = isRunning ? `Counting…${soFar}` : `Incomplete: the count has paused.${soFar}`;
   return (
     <div class="totals-progress">
       <span role="status" class={next !== undefined && !isRunning ? "badge warn" : undefined}>
-        {next === undefined ? `${count(total)} in total` : unfinished}
+        {next === undefined ? `${amountText(total)} in total` : unfinished}
       </span>
       {hasCopies && <span class="totals-note">Totals count every stored copy; hits leave out repeats.</span>}
       {next !== undefined && (
@@ -161,13 +167,13 @@ function OverTime({ question, counting, name, range }: ViewProps & { range: Time
       )}
       <details>
         <summary>Values as a table</summary>
-        <Table name={title} columns={["Time (UTC)", [name, "number"]]}>
+        <Table name={title} columns={[`Time (${timeZone})`, [name, "number"]]}>
           {rows.map((bar) => (
             <tr>
               <th scope="row">
                 <a href={linkTo(bar.fromMs, bar.toMs)}>{periodName(bar)}</a>
               </th>
-              <td class="number">{count(bar.value)}</td>
+              <td class="number">{count(bar.digits)}</td>
             </tr>
           ))}
         </Table>
@@ -180,11 +186,11 @@ function ByValue({ question, counting, name, field }: ViewProps & { field: strin
   const groups = useMemo(
     () =>
       [...counting.groups]
-        .filter(([value, amount]) => value !== null || amount !== 0)
-        .toSorted(([, a], [, b]) => b - a),
+        .filter(([value, amount]) => value !== null || amount.units !== 0n)
+        .toSorted(([, a], [, b]) => sizeOf(b) - sizeOf(a)),
     [counting.groups],
   );
-  const largest = groups[0]?.[1];
+  const largest = groups[0] && sizeOf(groups[0][1]);
   if (largest === undefined) return null;
   const only = (value: string): Changes => {
     if (isField(field)) return { [field]: value };
@@ -205,8 +211,10 @@ function ByValue({ question, counting, name, field }: ViewProps & { field: strin
               )}
             </th>
             <td class="number totals-share">
-              <span style={{ width: `${largest > 0 ? (100 * Math.max(0, amount)) / largest : 0}%` }} />
-              {count(amount)}
+              <span
+                style={{ width: `${largest > 0 ? (100 * Math.max(0, sizeOf(amount))) / largest : 0}%` }}
+              />
+              {amountText(amount)}
             </td>
           </tr>
         ))}
@@ -225,9 +233,11 @@ function ByValues({ counting, name, fields }: ViewProps & { fields: readonly str
   const rows = Array.from(counting.groups, ([values, amount]) => ({
     values: JSON.parse(values ?? "[]") as (string | null)[],
     amount,
-  })).toSorted((a, b) => (b.values[0] ?? "").localeCompare(a.values[0] ?? "") || b.amount - a.amount);
+  })).toSorted(
+    (a, b) => (b.values[0] ?? "").localeCompare(a.values[0] ?? "") || sizeOf(b.amount) - sizeOf(a.amount),
+  );
   if (rows.length === 0) return null;
-  const labels = fields.map((field) => (field === "day" ? "Day (UTC)" : fieldLabel(field)));
+  const labels = fields.map((field) => (field === "day" ? `Day (${timeZone})` : fieldLabel(field)));
   return (
     <>
       <Table name={`${name} by ${labels.join(" and ")}`} columns={[...labels, [name, "number"]]}>
@@ -236,7 +246,7 @@ function ByValues({ counting, name, fields }: ViewProps & { fields: readonly str
             {values.map((value) => (
               <td>{value === null ? <span class="muted">not reported</span> : <Text of={value} />}</td>
             ))}
-            <td class="number">{count(amount)}</td>
+            <td class="number">{amountText(amount)}</td>
           </tr>
         ))}
       </Table>

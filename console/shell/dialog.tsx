@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { Parent } from "./parts.tsx";
+import { type Parent, Problem } from "./parts.tsx";
+import { outage } from "./server.ts";
 
 /** A modal dialog. The browser closes it on Escape, and gives the focus back. */
 export function Dialog({
@@ -21,6 +22,8 @@ export function Dialog({
           </button>
         </div>
         {children}
+        {/* The dialog covers the page's own notice. */}
+        <Problem text={outage.value && `Waiting for the server: ${outage.value}`} />
       </div>
     </dialog>
   );

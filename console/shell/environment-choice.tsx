@@ -5,7 +5,7 @@ import { withoutControls } from "../../src/core/utf8.ts";
 import { chooseEnvironment, environment, isEnvironment } from "./router.ts";
 import { caller } from "./server.ts";
 
-const environmentsMax = 50;
+const environmentsMax = 1000;
 
 /** The labels of the environments that pages have met, and the token that could read them. */
 const met = signal<{ readonly callerId?: string | undefined; readonly labels: readonly string[] }>({

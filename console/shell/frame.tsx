@@ -4,6 +4,7 @@ import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.
 import { lazy } from "./lazy.tsx";
 import { useAction, useLoaded } from "./loading.ts";
 import { Heading, type Parent, Problem, Text } from "./parts.tsx";
+import { showsExact } from "./preferences.ts";
 import { isSavedCopy, pageKey, route } from "./router.ts";
 import { caller, identify, outage, signInWanted, signOut } from "./server.ts";
 import { TopBar } from "./top-bar.tsx";
@@ -29,9 +30,19 @@ export function Frame({ children }: Parent): JSX.Element {
         </button>
         <strong class="brand">Converge Ledger</strong>
         {!isSavedCopy && <TopBar />}
+        <button
+          type="button"
+          class="exact"
+          aria-label="Exact numbers"
+          title="Exact numbers"
+          aria-pressed={showsExact.value}
+          onClick={() => (showsExact.value = !showsExact.value)}
+        >
+          Exact
+        </button>
         {caller.value?.id && <Caller who={caller.value} />}
       </header>
-      <main ref={main} tabIndex={-1}>
+      <main ref={main} tabIndex={-1} class={showsExact.value ? "unrounded" : undefined}>
         <div key={`${caller.value?.id && needsServer ? caller.value.id : ""} ${pageKey.value}`} class="page">
           {!needsServer || caller.value?.scopes.length ? children : <Hindrance problem={problem} />}
         </div>

@@ -12,8 +12,9 @@ export function useLoaded<Value>(
   load: (signal: AbortSignal, before: Value | undefined) => Promise<Value>,
   inputs: readonly unknown[],
   everyMs?: number,
-): Loaded<Value> {
-  const stop = useMemo(() => new AbortController(), inputs);
+): Loaded<Value> & { readonly retry: () => void } {
+  const [attempt, setAttempt] = useState(0);
+  const stop = useMemo(() => new AbortController(), [attempt, ...inputs]);
   const [loaded, setLoaded] = useState<Loaded<Value> & { readonly by?: AbortController }>({});
   useEffect(() => {
     const run = async (): Promise<void> => {
@@ -35,7 +36,7 @@ export function useLoaded<Value>(
     run().catch(() => {});
     return () => stop.abort();
   }, [stop]);
-  return loaded.by === stop ? loaded : {};
+  return { ...(loaded.by === stop && loaded), retry: () => setAttempt(attempt + 1) };
 }
 
 export interface Action {

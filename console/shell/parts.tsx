@@ -7,7 +7,8 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { withoutControls } from "../../src/core/utf8.ts";
-import { ageText, dateOf, durationText, localTime, utcTime } from "./format.ts";
+import { ageText, dateOf, durationText, exactDuration, exactTime, localTime, utcTime } from "./format.ts";
+import { showsExact } from "./preferences.ts";
 
 export interface Parent {
   readonly children?: ComponentChildren;
@@ -37,10 +38,22 @@ export function Heading({ title, children }: Parent & { readonly title: string }
   );
 }
 
-export function Problem({ text }: { readonly text: string | undefined }): JSX.Element | null {
+export function Problem(props: {
+  readonly text: string | undefined;
+  readonly onRetry?: (() => void) | undefined;
+}): JSX.Element | null {
+  const { text, onRetry } = props;
   return text ? (
     <p class="problem" role="alert">
       <Text of={text} />
+      {onRetry && (
+        <>
+          {" "}
+          <button type="button" onClick={onRetry}>
+            Try again
+          </button>
+        </>
+      )}
     </p>
   ) : null;
 }
@@ -54,21 +67,24 @@ export function Badge({ tone, children }: Parent & { readonly tone: Tone }): JSX
 type TimeProps = ({ readonly ns: bigint } | { readonly of: Date | undefined }) & {
   /** Shows `5 min ago`, or a short date. */
   readonly relative?: boolean;
+  readonly withoutDate?: boolean;
 };
 
 /** A time in the reader's zone, with UTC on hover. */
 export function Time(props: TimeProps): JSX.Element {
   const date = "ns" in props ? dateOf(props.ns) : props.of;
   if (date === undefined) return <Unknown />;
+  const whole = showsExact.value ? exactTime(date) : localTime(date);
+  const text = props.withoutDate ? whole.slice(11) : whole;
   return (
     <time dateTime={date.toISOString()} title={utcTime(date)}>
-      {props.relative ? ageText(date, new Date()) : localTime(date)}
+      {props.relative && !showsExact.value ? ageText(date, new Date()) : text}
     </time>
   );
 }
 
 export function Duration({ ms }: { readonly ms: number | undefined }): JSX.Element {
-  return ms === undefined ? <Unknown /> : <span>{durationText(ms)}</span>;
+  return ms === undefined ? <Unknown /> : <span title={exactDuration(ms)}>{durationText(ms)}</span>;
 }
 
 export function Unknown(): JSX.Element {

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { timeZone } from "./format.ts";
 import { submitted } from "./parts.tsx";
 import { periodName, periodNames } from "./period-name.ts";
 import { changedLink, go, periodChoice } from "./router.ts";
@@ -37,11 +38,11 @@ export function PeriodChoice(): JSX.Element {
       {asksForDays && (
         <form class="menu-items" onSubmit={chooseDays}>
           <label>
-            First day
+            First day ({timeZone})
             <input type="date" name="first" min="1970-01-02" max="2200-01-01" required />
           </label>
           <label>
-            Last day
+            Last day ({timeZone})
             <input type="date" name="last" min="1970-01-02" max="2200-01-01" required />
           </label>
           <p>

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { computed, signal } from "@preact/signals";
+import { batch, computed, signal } from "@preact/signals";
 import { basePathOf } from "./base-path.ts";
+import { beginVisit, remember, rememberLink, restoreScroll, type Visit } from "./visit.ts";
 
 const namedPages = [
   "conversations",
@@ -47,18 +48,21 @@ export const route = computed((): Route =>
 export const pageKey = computed(() => ("contextId" in route.value ? path.value : route.value.page));
 
 export const allTime = "all";
-/** The period of the pages whose address names none. */
-export const lastPeriod = signal("7d");
+const defaultPeriod = "7d";
+export const takesPeriod = computed(() => ["conversations", "usage", "person"].includes(route.value.page));
+/** The choices of the top bar on the way to this page. They hold where its address has no place for them. */
+const visit = signal(beginVisit());
 /** The period of the top bar, as the address has it. A list's address without one means all time, as in version 0.4.0. */
-export const periodChoice = computed(
-  () => parameter("during") || (path.value === `${root}conversations` ? allTime : lastPeriod.value),
-);
+export const periodChoice = computed(() => {
+  if (!takesPeriod.value) return visit.value.period ?? defaultPeriod;
+  return parameter("during") || (path.value === `${root}conversations` ? allTime : defaultPeriod);
+});
 /** The period as `during` of a call; undefined for all time. */
 export const period = computed(() => (periodChoice.value === allTime ? undefined : periodChoice.value));
-export const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+export { timeZone } from "./format.ts";
 
 const takesLabels = computed(() => ["conversations", "usage", "person", "search"].includes(route.value.page));
-const lastEnvironment = signal("");
+const lastEnvironment = computed(() => visit.value.environment ?? "");
 /** The environment of the top bar as a label, such as `environment=staging`; empty for all. */
 export const environment = computed(() =>
   takesLabels.value ? (parameters("label").find(isEnvironment) ?? "") : lastEnvironment.value,
@@ -76,7 +80,7 @@ export function isEnvironment(label: string): boolean {
 export function chooseEnvironment(label: string): void {
   const others = parameters("label").filter((other) => !isEnvironment(other));
   if (takesLabels.value) go(changedLink({ label: [label, ...others], page: "" }));
-  lastEnvironment.value = label;
+  visit.value = remember({ environment: label });
 }
 
 function routeOf(rest: string): Route {
@@ -166,13 +170,30 @@ export function carriedFilters(): Query {
   return Object.fromEntries(["agent", "user", "prefix", "label"].map((name) => [name, parameters(name)]));
 }
 
-/** Returns the present address with some parameters changed. An empty value removes one. */
+/** Returns the present address with some parameters changed. An empty value removes one. A list begins with its first rows again. */
 export function changedLink(changes: Query): string {
   const { page } = route.value;
   const present = Object.fromEntries(
     [...address.value.searchParams].map(([name]) => [name, parameters(name)]),
   );
-  return pageLink(page, { ...present, ...(page !== "search" && { during: periodChoice.value }), ...changes });
+  const during = takesPeriod.value && { during: periodChoice.value };
+  return pageLink(page, { ...present, shown: "", ...during, ...changes });
+}
+
+/** Changes parameters of the present address, without a new step for Back. */
+export function amendAddress(changes: Query): void {
+  const url = new URL(location.href);
+  for (const [name, values = ""] of Object.entries(changes)) {
+    url.searchParams.delete(name);
+    for (const value of [values].flat()) if (value !== "") url.searchParams.append(name, value);
+  }
+  history.replaceState(history.state, "", url);
+  address.value = url;
+}
+
+/** Returns the number of rows that the reader has asked for with "Load more", which is the parameter `shown`. */
+export function shownRows(atFirst: number, atMost: number): number {
+  return Math.min(atMost, Math.max(atFirst, Number.parseInt(parameter("shown")) || 0));
 }
 
 export function tracesLink(query: Query = {}): string {
@@ -184,23 +205,34 @@ let hasAllPages = false;
 
 export function go(link: string, how: "pushState" | "replaceState" = "pushState"): void {
   if (!hasAllPages) return location.assign(link);
-  lastPeriod.value = periodChoice.peek();
-  lastEnvironment.value = keptEnvironment.peek();
-  history[how](null, "", link);
+  const carried: Visit = { period: periodChoice.peek(), environment: keptEnvironment.peek() };
+  history[how](carried, "", link);
   if (location.pathname !== path.peek()) scrollTo(0, 0);
-  address.value = new URL(location.href);
+  arrive();
+}
+
+function arrive(): void {
+  batch(() => {
+    visit.value = beginVisit();
+    address.value = new URL(location.href);
+  });
 }
 
 /** Opens the console's own links without loading the page again. */
 export function followLinks(): void {
   hasAllPages = true;
-  addEventListener("popstate", () => (address.value = new URL(location.href)));
+  addEventListener("popstate", arrive);
+  // The page of a context keeps its place by itself.
+  const keepsPlace = (): boolean => route.value.page === "context";
+  addEventListener("scrollend", () => keepsPlace() || remember({ scrollPx: Math.floor(scrollY) }));
+  restoreScroll();
   document.addEventListener("click", (event) => {
     const link = event.target instanceof Element ? event.target.closest("a") : null;
     if (link === null || link.hasAttribute("download") || !link.href.startsWith(location.origin + root))
       return;
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
+    if (!keepsPlace() && link.pathname !== location.pathname) rememberLink(link);
     go(link.href);
   });
 }

@@ -58,16 +58,24 @@ export async function fetchFromServer(input: string | URL | Request, init?: Requ
   return answer.type === "opaqueredirect" ? new Response(null, { status: 401 }) : answer;
 }
 
+/** Until then a call is being repeated that the server has refused. Other calls may succeed meanwhile, as when a node is down. */
+let refusedUntilMs = 0;
+/** An attempt may wait so long for a node. After as long, the server counts as silent. */
+const patienceMs = 10_000;
+
 const connection = {
   url: serverUrl,
   fetch: fetchFromServer,
   // With a function, a stream that ends with its token is opened again: a proxy may have refreshed the token.
   token: () => undefined,
-  onRetry: ({ message }) => (outage.value = message),
+  onRetry: ({ message, reason }, delayMs) => {
+    outage.value = message;
+    refusedUntilMs = reason === "UNREACHABLE" ? 0 : performance.now() + delayMs + patienceMs;
+  },
   interceptors: [
     (next) => async (request) => {
       const answer = await next(request);
-      outage.value = "";
+      if (performance.now() > refusedUntilMs) outage.value = "";
       return answer;
     },
   ],
@@ -112,6 +120,8 @@ let signIns = 0;
 
 export async function identify(signal: AbortSignal): Promise<void> {
   const before = signIns;
+  // A paused server refuses no call.
+  const silence = setTimeout(() => (outage.value ||= "it does not answer"), patienceMs);
   try {
     caller.value = await ledger.access.whoAmI({ signal });
     hadProxyToken = caller.value.hasBearerHeader;
@@ -123,6 +133,8 @@ export async function identify(signal: AbortSignal): Promise<void> {
     // A proxy's 403 for another call may be a firewall's rule about that call alone.
     if (failure.httpStatus === 403) wantSignIn(failure);
     throw error;
+  } finally {
+    clearTimeout(silence);
   }
 }
 

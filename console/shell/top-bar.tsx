@@ -12,6 +12,7 @@ import {
   parameter,
   path,
   route,
+  takesPeriod,
   usageLink,
 } from "./router.ts";
 import { caller } from "./server.ts";
@@ -37,7 +38,7 @@ export function TopBar(): JSX.Element {
         <div class="top-tools">
           <SearchField />
           <EnvironmentChoice />
-          {["conversations", "usage", "person"].includes(route.value.page) && <PeriodChoice />}
+          {takesPeriod.value && <PeriodChoice />}
         </div>
       )}
     </>

@@ -10,7 +10,7 @@ import { Fold, Paged } from "../payload/bounded.tsx";
 import { shortened } from "../../src/core/json-view.ts";
 import { Payload, Summary } from "../payload/payload.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
-import { dateOf } from "../shell/format.ts";
+import { dateOf, exactTime } from "../shell/format.ts";
 import { Badge, Text } from "../shell/parts.tsx";
 import { contextLink, entryLink } from "../shell/router.ts";
 import type { TraceLog, TraceSpan } from "./records.ts";
@@ -33,13 +33,13 @@ const linesAtOnce = 50;
 export function Logs({ contextId, logs, spans }: LogsProps): JSX.Element {
   const lineOf = ({ entry, timeNs, severity, isError, line, spanId }: TraceLog): Line => {
     const span = spans?.find(({ id }) => id === spanId);
-    const time = dateOf(timeNs).toISOString();
+    const date = dateOf(timeNs);
     return {
       entry,
       head: (
         <>
-          <time class="muted" dateTime={time}>
-            {time.slice(11)}
+          <time class="muted" dateTime={date.toISOString()}>
+            {exactTime(date).slice(11)}
           </time>{" "}
           {severity && (
             <Badge tone={isError ? "bad" : "plain"}>

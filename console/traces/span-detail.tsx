@@ -7,6 +7,7 @@ import { jsonOf } from "../../src/readers/message.ts";
 import { Messages } from "../conversation/messages.tsx";
 import { FinishMark } from "../conversation/turn.tsx";
 import { Fold, LongText } from "../payload/bounded.tsx";
+import { unquoted } from "../payload/json.ts";
 import { SpanEvents } from "../payload/span-events.tsx";
 import { duration, eventsIn } from "../payload/spans.ts";
 import { Tree } from "../payload/tree.tsx";
@@ -193,7 +194,7 @@ function Contents({ title, of }: { readonly title: string; readonly of: Side }):
           <Messages of={messages.slice(earlier.length)} />
         ) : (
           <div class="span-value">
-            <Tree of={jsonOf(value)} />
+            <Tree of={unquoted(jsonOf(value))} />
           </div>
         )}
       </section>

@@ -40,6 +40,7 @@ export async function costOf(
     calls,
     estimatedCalls: priced - (summed[reported] ?? 0),
     unpricedCalls: calls - priced,
+    tokenlessCalls: calls - (sums[tokens] ? Math.max(priced, summed[tokens] ?? 0) : priced),
   };
   return { cost: calls === 0 ? undefined : cost, hasGaps };
 }

@@ -4,6 +4,7 @@ import { repeatingSpans } from "../../src/readers/formats/otel/calls.ts";
 import { duration } from "../payload/spans.ts";
 import { counted } from "../shell/format.ts";
 import { Text, Time } from "../shell/parts.tsx";
+import { showsExact } from "../shell/preferences.ts";
 import { tracesLink } from "../shell/router.ts";
 import type { SpanRow } from "./branches.ts";
 import { listQuery, tracePrefixOf } from "./links.ts";
@@ -62,5 +63,5 @@ export function TraceFacts({ contextId, rows, traces, hasTitle }: FactsProps): J
         )}
       </>
     );
-  }, [rows]);
+  }, [rows, showsExact.value]);
 }

@@ -1,17 +1,19 @@
 /**
- * Finds traces, newest first, a page at a time. The work for a page does not grow with the number of traces.
+ * Finds traces, a page at a time. For the newest ones, the work does not grow with the number of traces.
  *
  * @module
  */
 
 import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { SearchHit, SearchOptions } from "../../src/client/search.ts";
+import { boundOf } from "../../src/client/selection.ts";
 import { scalarText } from "../../src/core/json-values.ts";
 import { silentNodesGap } from "../../src/core/parsed-sentences.ts";
 import { inLanes } from "../../src/system/in-lanes.ts";
 import { segmentOf, tracePrefixOf } from "./links.ts";
 import { recordOf } from "./records.ts";
 import { costOf } from "./trace-cost.ts";
+import { firstArrivalOf, rankedTraces, type TracePeriod, type Where } from "./trace-ranking.ts";
 import { summaryOf, type TraceSummary } from "./trace-summary.ts";
 
 /** Empty means any. */
@@ -19,12 +21,16 @@ export type TraceFilter = Readonly<
   Record<"prefix" | "service" | "conversation" | "status" | "since" | "until", string>
 >;
 
+export interface TraceQuestion extends TraceFilter {
+  readonly isSlowestFirst: boolean;
+}
+
 export interface Listing {
   /** In the order in which they were found. */
   readonly traces: readonly TraceSummary[];
   /** The number of first traces that have their cost. */
   readonly costed: number;
-  /** Also those that were left out for their status. */
+  /** Also those that were left out for their status or their time. */
   readonly seen: ReadonlySet<string>;
   /** Found, and not yet summed up. */
   readonly waiting: readonly string[];
@@ -64,16 +70,25 @@ export function hasMore({ waiting, pageToken }: Listing): boolean {
 /** Yields ever longer listings, until `amount` traces have been added, there are no more, or the effort is spent. Then it adds their costs. */
 export async function* extend(
   ledger: Ledger,
-  filter: TraceFilter,
+  filter: TraceQuestion,
   before: Listing,
   amount: number,
   signal: AbortSignal,
 ): AsyncGenerator<Listing, void> {
   let listing = before;
+  const period = {
+    sinceNs: boundOf("since", filter.since || undefined),
+    untilNs: boundOf("until", filter.until || undefined),
+  };
   const lacking = (): number => before.traces.length + amount - listing.traces.length;
   for (let effort = 0; lacking() > 0 && hasMore(listing) && effort < effortMax * amount;) {
     if (listing.waiting.length === 0) {
-      const { contextIds, nextPageToken, gaps } = await find(ledger, filter, listing.pageToken ?? "", signal);
+      const { contextIds, nextPageToken, gaps } = await find(
+        ledger,
+        { ...filter, ...period },
+        listing.pageToken ?? "",
+        signal,
+      );
       const fresh = new Set(contextIds.filter((id) => tracePrefixOf(id) === filter.prefix)).difference(
         listing.seen,
       );
@@ -88,7 +103,10 @@ export async function* extend(
     } else {
       const ids = listing.waiting.slice(0, Math.min(lacking(), batchSize));
       const found = await inLanes(ids, lanes, (id) => summaryOf(ledger, id, signal));
-      const traces = [...listing.traces, ...found.filter((trace) => hasStatus(trace, filter.status))];
+      const traces = [
+        ...listing.traces,
+        ...found.filter((trace) => hasStatus(trace, filter.status) && beganIn(trace, period)),
+      ];
       listing = { ...listing, traces, waiting: listing.waiting.slice(ids.length) };
       effort += ids.length;
     }
@@ -114,12 +132,22 @@ function hasStatus({ spans, failed }: TraceSummary, status: string): boolean {
   return status === "" || (spans > 0 && failed > 0 === (status === "error"));
 }
 
+function beganIn({ startNs = 0n }: TraceSummary, { sinceNs, untilNs }: TracePeriod): boolean {
+  return startNs >= sinceNs && (untilNs === 0n || startNs < untilNs);
+}
+
 async function find(
   ledger: Ledger,
-  filter: TraceFilter,
+  filter: TraceQuestion & TracePeriod,
   pageToken: string,
   signal: AbortSignal,
 ): Promise<Found> {
+  // The traces of one conversation are few.
+  if (filter.conversation === "" && (filter.isSlowestFirst || filter.untilNs > 0n))
+    return {
+      ...(await rankedTraces(ledger, { ...filter, fields: spanFieldsOf(filter) }, signal)),
+      nextPageToken: "",
+    };
   const selection = selectionOf(filter);
   if (selection === undefined) {
     const page = await ledger.listRecent({
@@ -134,20 +162,19 @@ async function find(
       gaps: page.unanswered.map((node) => silentNodesGap([node], "traces stored only there are missing")),
     };
   }
-  const times = { since: filter.since || undefined, until: filter.until || undefined };
-  const page = await ledger.search({ ...selection, ...times, limit: pageSize, pageToken, signal });
+  const page = await ledger.search({
+    ...selection,
+    since: firstArrivalOf(filter),
+    limit: pageSize,
+    pageToken,
+    signal,
+  });
   return { ...page, contextIds: page.hits.map(traceOf) };
 }
 
 /** Prefers the small entries that name traces in the contexts of services and conversations. Undefined means all traces. */
-function selectionOf({
-  prefix,
-  service,
-  conversation,
-  status,
-  since,
-  until,
-}: TraceFilter): SearchOptions | undefined {
+function selectionOf(filter: TraceFilter): SearchOptions | undefined {
+  const { prefix, service, conversation, status, since } = filter;
   const spans = { prefix: `${prefix}traces/`, key: "span" };
   const own = prefix + (service === "traces" ? "%74races" : segmentOf(service));
   // A failed span often does not name its conversation, so the status is checked on the summary.
@@ -155,14 +182,18 @@ function selectionOf({
     return service === ""
       ? { ...spans, where: { "span.conversation": conversation } }
       : { context: `${own}/${segmentOf(conversation)}`, key: "trace" };
-  // The spans of an unnamed service have no field `span.service`.
-  if (status === "error" && service !== "unknown_service")
-    return {
-      ...spans,
-      where: { "span.status": "error", ...(service === "" ? {} : { "span.service": service }) },
-    };
+  if (status === "error") return { ...spans, where: spanFieldsOf(filter) };
   if (service !== "") return { context: own, key: "trace" };
-  return since + until === "" ? undefined : { prefix, key: "trace" };
+  return since === "" ? undefined : { prefix, key: "trace" };
+}
+
+function spanFieldsOf({ service, status }: TraceFilter): Where {
+  // The spans of an unnamed service have no field `span.service`, and every text is at least the empty one.
+  const ofService = service === "unknown_service" ? { "!>=": "" } : service;
+  return {
+    ...(status === "error" && { "span.status": status }),
+    ...(service !== "" && { "span.service": ofService }),
+  };
 }
 
 function traceOf({ context, entry }: SearchHit): string {

@@ -111,7 +111,7 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
   const place = address.value;
   const [choice, choose] = useState<Choice>({ sequence: parseSequence(place.hash) });
   const [folded, setFolded] = useState<ReadonlySet<TraceSpan>>(new Set());
-  const [filter, setFilter] = useState("");
+  const [filter, setFilter] = useState(parameter("filter"));
   const panes = useRef<HTMLDivElement>(null);
   const branches = useMemo(() => new Branches(rows), [rows]);
   const failed = useMemo(() => rows.flatMap(({ span }) => (span.isError ? span : [])), [rows]);
@@ -133,11 +133,12 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
     if (choice.sequence !== undefined && matchMedia(stackedPanes).matches) panes.current?.scrollIntoView();
   }, [choice]);
   useEffect(() => {
-    if (choice.id === undefined) return undefined;
-    const link = contextLink(contextId, choice.sequence, { key: parameter("key"), view: "trace" });
-    const timer = setTimeout(() => history.replaceState(null, "", link), addressDelayMs);
+    const isInAddress = filter === (new URLSearchParams(location.search).get("filter") ?? "");
+    if (choice.id === undefined && isInAddress) return undefined;
+    const link = contextLink(contextId, choice.sequence, { key: parameter("key"), view: "trace", filter });
+    const timer = setTimeout(() => history.replaceState(history.state, "", link), addressDelayMs);
     return () => clearTimeout(timer);
-  }, [choice]);
+  }, [choice, filter]);
 
   const select = (span: TraceSpan): void => {
     setFolded(branches.revealing(span, folded));

@@ -1,11 +1,11 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { spendNote } from "../../src/core/money.ts";
 import { duration } from "../payload/spans.ts";
-import { costText } from "../shell/cost-text.ts";
+import { costLack, costNote, costText } from "../shell/cost-text.ts";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
-import { contextLink, conversationLink, tracesLink } from "../shell/router.ts";
+import { showsExact } from "../shell/preferences.ts";
+import { contextLink, conversationLink, parameter, tracesLink } from "../shell/router.ts";
 import { ExcerptRow } from "./excerpt-row.tsx";
 import type { TraceCost } from "./trace-cost.ts";
 import type { TraceFilter } from "./trace-listing.ts";
@@ -41,6 +41,10 @@ export function sortOf(text: string): Sort {
   return column ? { column, isDescending: text.startsWith("-") } : { column: time, isDescending: true };
 }
 
+export function isSlowestFirst({ column, isDescending }: Sort): boolean {
+  return column.name === "duration" && isDescending;
+}
+
 /** Traces without the value come last in both directions. */
 function sorted(traces: readonly TraceSummary[], { column, isDescending }: Sort): TraceSummary[] {
   return traces.toSorted((one, other) => {
@@ -67,7 +71,15 @@ export function TraceTable({ traces, sort, query }: TableProps): JSX.Element {
         class={column.isNumber ? "number" : ""}
         aria-sort={isSorted ? (sort.isDescending ? "descending" : "ascending") : undefined}
       >
-        <a href={tracesLink({ ...query, sort: `${descends ? "-" : ""}${column.name}` })}>{column.title}</a>
+        <a
+          href={tracesLink({
+            ...query,
+            shown: parameter("shown"),
+            sort: `${descends ? "-" : ""}${column.name}`,
+          })}
+        >
+          {column.title}
+        </a>
       </th>
     );
   };
@@ -139,7 +151,7 @@ function TraceRow({
         <ExcerptRow trace={trace} columns={columns.length + 1} />
       </>
     ),
-    [trace],
+    [trace, showsExact.value],
   );
 }
 
@@ -147,8 +159,8 @@ function TraceRow({
 function Cost({ of: cost }: { readonly of: TraceCost }): JSX.Element {
   const spend = { ...cost, listDate: "" };
   return (
-    <span class={cost.total === undefined ? "muted" : ""} title={spendNote({ ...spend, estimatedCalls: 0 })}>
-      {cost.total === undefined ? "no price" : costText(spend)}
+    <span class={cost.total === undefined ? "muted" : ""} title={costNote({ ...spend, estimatedCalls: 0 })}>
+      {cost.total === undefined ? costLack(spend) : costText(spend)}
     </span>
   );
 }

@@ -4,25 +4,28 @@ import { FilterChoice, FilterField } from "../shell/filter-fields.tsx";
 import { count, counted } from "../shell/format.ts";
 import { useAction } from "../shell/loading.ts";
 import { Heading, Problem, submitted } from "../shell/parts.tsx";
-import { go, parameter, tracesLink } from "../shell/router.ts";
+import { amendAddress, go, parameter, shownRows, tracesLink } from "../shell/router.ts";
 import { caller, ledger, may } from "../shell/server.ts";
+import { TimeField } from "../shell/time-field.tsx";
+import { addressTime } from "../shell/typed-time.ts";
 import { ConversationLinks } from "./conversation-links.tsx";
 import { defaultPrefix } from "./links.ts";
 import { emptyListing, extend, hasMore, type TraceFilter } from "./trace-listing.ts";
-import { sortOf, TraceTable } from "./trace-table.tsx";
+import { tracesMax } from "./trace-ranking.ts";
+import { isSlowestFirst, sortOf, TraceTable } from "./trace-table.tsx";
 
 const filterNames = ["service", "conversation", "status", "since", "until", "prefix"] as const;
 const firstAmount = 50;
 const largeAmount = 500;
-const tracesMax = 5000;
 
 export function TracesPage(): JSX.Element {
   const [attempt, setAttempt] = useState(0);
   const query = Object.fromEntries(filterNames.map((name) => [name, parameter(name)])) as TraceFilter;
-  const key = JSON.stringify([query, attempt]);
+  const key = JSON.stringify([query, attempt, isSlowestFirst(sortOf(parameter("sort")))]);
   const onSubmit = submitted((field) => {
     const typed = Object.fromEntries(filterNames.map((name) => [name, field(name).trim()]));
-    go(tracesLink({ ...typed, sort: parameter("sort") }));
+    const [since, until] = ["since", "until"].map((name) => addressTime(field(name).trim()));
+    go(tracesLink({ ...typed, since, until, sort: parameter("sort") }));
     setAttempt(attempt + 1);
   });
   return (
@@ -32,8 +35,8 @@ export function TracesPage(): JSX.Element {
         <FilterField name="service" label="Service" hint="All" />
         <FilterField name="conversation" label="Conversation" hint="All" />
         <FilterChoice name="status" label="Status" options={{ error: "Failed", ok: "OK" }} />
-        <FilterField name="since" label="Since" hint="1d or 2026-12-24" />
-        <FilterField name="until" label="Until" hint="Now" />
+        <TimeField name="since" label="Since" hint="1d or 2026-12-24" />
+        <TimeField name="until" label="Until" hint="Now" />
         <FilterField name="prefix" label="Prefix" hint={likelyPrefix()} />
         <button>Show</button>
       </form>
@@ -61,7 +64,10 @@ function likelyPrefix(): string {
 }
 
 function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
-  const filter = { ...query, prefix: query.prefix || likelyPrefix() };
+  const sort = sortOf(parameter("sort"));
+  const filter = { ...query, prefix: query.prefix || likelyPrefix(), isSlowestFirst: isSlowestFirst(sort) };
+  const isRanked = filter.isSlowestFirst && query.conversation === "";
+  const first = isRanked ? "slowest" : "newest";
   const [listing, setListing] = useState(emptyListing);
   const { run, isBusy, problem } = useAction();
   const { traces, seen, waiting, gaps } = listing;
@@ -70,23 +76,34 @@ function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
       const room = Math.min(amount, tracesMax - traces.length);
       for await (const longer of extend(ledger, filter, listing, room, signal)) setListing(longer);
     });
-  useEffect(() => load(firstAmount), []);
+  // The slowest traces of a conversation are found by loading all.
+  useEffect(
+    () => load(filter.isSlowestFirst && !isRanked ? tracesMax : shownRows(firstAmount, tracesMax)),
+    [],
+  );
+  const loadMore = (amount: number): void => {
+    if (!isBusy) amendAddress({ shown: `${traces.length + amount}` });
+    load(amount);
+  };
   const isLoading = isBusy || (listing === emptyListing && problem === undefined);
   const isFiltered = filterNames.some((name) => name !== "prefix" && query[name] !== "");
   const failed = traces.filter((trace) => trace.failed > 0).length;
-  const extent = hasMore(listing)
-    ? `The newest ${counted(traces.length, "trace")}`
-    : `${traces.length > 1 ? "All " : ""}${counted(traces.length, "trace")}`;
-  const sort = sortOf(parameter("sort"));
+  const extent =
+    hasMore(listing) || isRanked
+      ? `The ${first} ${counted(traces.length, "trace")}`
+      : `${traces.length > 1 ? "All " : ""}${counted(traces.length, "trace")}`;
+  const order = isRanked
+    ? "Those without a root span have no duration, and are left out."
+    : hasMore(listing)
+      ? "Duration sorts the whole period; other columns sort only these."
+      : "";
   return (
     <>
       <Problem text={problem} />
       <Problem text={gaps.length > 0 ? `The list may be incomplete: ${gaps.slice(0, 5).join("; ")}.` : ""} />
       <p class="muted" role="status">
         {traces.length > 0 &&
-          `${extent}${isFiltered ? " of this filter" : ""}${failed > 0 ? `, ${count(failed)} failed` : ""}. ${
-            hasMore(listing) ? "Sorting covers only these; older traces are not loaded." : ""
-          }`}{" "}
+          `${extent}${isFiltered ? " of this filter" : ""}${failed > 0 ? `, ${count(failed)} failed` : ""}. ${order}`}{" "}
         {isLoading && "Loading…"}
       </p>
       {traces.length > 0 ? (
@@ -96,10 +113,12 @@ function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
         problem === undefined && (
           <p class="card">
             {hasMore(listing)
-              ? `None of the newest ${count(seen.size - waiting.length)} traces matches.`
-              : isFiltered
-                ? "No trace matches. Names of services and conversations must match as a whole."
-                : `There are no traces below ${filter.prefix} that you may read. Send them to /v1/traces with an OpenTelemetry exporter.`}
+              ? `None of the ${first} ${count(seen.size - waiting.length)} traces matches.`
+              : isRanked
+                ? "No trace with a root span matches."
+                : isFiltered
+                  ? "No trace matches. Names of services and conversations must match as a whole."
+                  : `There are no traces below ${filter.prefix} that you may read. Send them to /v1/traces with an OpenTelemetry exporter.`}
           </p>
         )
       )}
@@ -108,14 +127,14 @@ function Traces({ query }: { readonly query: TraceFilter }): JSX.Element {
         (traces.length < tracesMax ? (
           <p class="row trace-more">
             {[firstAmount, largeAmount].map((amount) => (
-              <button type="button" aria-disabled={isBusy} onClick={() => load(amount)}>
+              <button type="button" aria-disabled={isBusy} onClick={() => loadMore(amount)}>
                 Load {amount} more
               </button>
             ))}
           </p>
         ) : (
           <p class="muted">
-            The list holds at most {count(tracesMax)} traces. Set "Until" to see older ones.
+            The list holds at most {count(tracesMax)} traces. Choose another period to see others.
           </p>
         ))}
     </>

@@ -7,19 +7,18 @@
 import type { JSX } from "preact";
 import type { LabelValueUsage, UsageReport } from "../../src/client/usage.ts";
 import { labelOf } from "../../src/core/labels.ts";
-import { spendNote } from "../../src/core/money.ts";
-import { percentText } from "../../src/core/turn-figures.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { labelText } from "../filters/label-menu.tsx";
-import { turnCostText } from "../shell/cost-text.ts";
-import { count, counted, durationText } from "../shell/format.ts";
+import { costNote, turnCostText } from "../shell/cost-text.ts";
+import { count, counted, durationText, shareText } from "../shell/format.ts";
 import { Remarks } from "../shell/lists.tsx";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { changedLink, go, parameter } from "../shell/router.ts";
 import { Endings } from "./endings.tsx";
 import { failureLink, type Filters, listLink } from "./links.ts";
-import { type Columns, Ranking } from "./tables.tsx";
+import { type Columns, Ranking, unfolding } from "./tables.tsx";
 
+const newFailuresAtFirst = 5;
 const figureColumns: Columns = [
   ["First seen", "number wide"],
   ["Turns", "number"],
@@ -109,7 +108,7 @@ function ValueCells({ of: usage, label }: ValueProps): JSX.Element {
         `In ${counted(usage.conversations, "conversation")}`,
       )}
       {cell(
-        percentText(failedTurns, turns),
+        shareText(failedTurns, turns),
         "failed",
         failedTurns > 0 && { failed: "true" },
         `${count(failedTurns)} of ${counted(turns, "turn")}, in ${counted(usage.failedConversations, "conversation")}`,
@@ -123,7 +122,7 @@ function ValueCells({ of: usage, label }: ValueProps): JSX.Element {
         turnCostText(usage.spend, turns),
         "a turn",
         usage.spend?.total !== undefined && { sort: "cost" },
-        spendNote(usage.spend),
+        costNote(usage.spend),
       )}
       {cell(
         times ? durationText(times.p95Ms) : "–",
@@ -137,10 +136,12 @@ function ValueCells({ of: usage, label }: ValueProps): JSX.Element {
 
 function NewFailures({ of: { newFailures, newFailureCount = 0 }, label }: ValueProps): JSX.Element | null {
   if (newFailures.length === 0) return null;
-  const others = newFailureCount - newFailures.length;
+  const [showsAll, toggle] = unfolding(label);
+  const folded = newFailures.length - newFailuresAtFirst;
+  const unlisted = newFailureCount - newFailures.length;
   return (
     <ul class="new-failures" aria-label="New failures">
-      {newFailures.map((failure) => (
+      {(showsAll ? newFailures : newFailures.slice(0, newFailuresAtFirst)).map((failure) => (
         <li>
           <Badge tone="bad">new</Badge>
           <a class="one-line" href={failureLink(failure, label)} title={withoutControls(failure.error)}>
@@ -152,9 +153,12 @@ function NewFailures({ of: { newFailures, newFailureCount = 0 }, label }: ValueP
           <span class="muted">{failure.count === 1 ? "once" : `${count(failure.count)} times`}</span>
         </li>
       ))}
-      {others > 0 && (
+      {showsAll && unlisted > 0 && <li class="muted">{count(unlisted)} more are not listed</li>}
+      {folded > 0 && (
         <li>
-          <a href={listLink({ label, failed: "true" })}>{counted(others, "more new failure")}</a>
+          <button type="button" aria-expanded={showsAll} onClick={toggle}>
+            {showsAll ? "Show fewer" : counted(folded + unlisted, "more new failure")}
+          </button>
         </li>
       )}
     </ul>

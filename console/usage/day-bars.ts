@@ -87,8 +87,9 @@ export function amountOf(rows: readonly DayUsage[], measure: Measure): number | 
 
 export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
   const spends = rows.flatMap(({ spend }) => spend ?? []);
-  const sum = (field: "estimated" | "calls" | "estimatedCalls" | "unpricedCalls" | "stoppedCalls"): number =>
-    spends.reduce((total, spend) => total + spend[field], 0);
+  const sum = (
+    field: "estimated" | "calls" | "estimatedCalls" | "unpricedCalls" | "stoppedCalls" | "tokenlessCalls",
+  ): number => spends.reduce((total, spend) => total + (spend[field] ?? 0), 0);
   return {
     total: amountOf(rows, "cost"),
     estimated: sum("estimated"),
@@ -96,6 +97,7 @@ export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
     estimatedCalls: sum("estimatedCalls"),
     unpricedCalls: sum("unpricedCalls"),
     stoppedCalls: sum("stoppedCalls"),
+    tokenlessCalls: sum("tokenlessCalls"),
     listDate: spends.find(({ listDate }) => listDate !== "")?.listDate ?? "",
     missingRates: missingRatesOf(spends),
   };

@@ -7,13 +7,23 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { DayUsage, UsageReport } from "../../src/client/usage.ts";
-import { isOnlyStopped, spendNote } from "../../src/core/money.ts";
+import { isOnlyStopped } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
-import { costText } from "../shell/cost-text.ts";
+import { costLack, costNote, costText } from "../shell/cost-text.ts";
 import { localTime } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
-import { amountOf, barsOf, type Measure, scaleTopOf, type Series, seriesOf, spendOf } from "./day-bars.ts";
-import { listLink, none } from "./links.ts";
+import {
+  amountOf,
+  barsOf,
+  type DayBar,
+  type Measure,
+  scaleTopOf,
+  type Series,
+  seriesOf,
+  spendOf,
+  type Unit,
+} from "./day-bars.ts";
+import { callFilters, type Filters, listLink, midnightOf, timeFilters } from "./links.ts";
 import { Plot, spendScaleText } from "./plot.tsx";
 import { tokensText } from "./totals.tsx";
 
@@ -23,21 +33,19 @@ interface Figures {
   readonly measure: Measure;
 }
 
-export function DayChart({
-  name,
-  rows,
-  measure,
-  unit,
-  bars,
-}: Figures & ReturnType<typeof barsOf>): JSX.Element {
+interface ChartProps extends Figures {
+  readonly bars: readonly ReportBar[];
+}
+
+/** Its filters select the part of its days that the report covers. */
+type ReportBar = DayBar & { readonly filters: Filters };
+
+export function DayChart({ name, rows, measure, bars }: ChartProps): JSX.Element {
   const series = useMemo(() => seriesOf(rows, measure), [rows, measure]);
-  const plotted = bars.map(({ since, until, tick, ...bar }) => ({
+  const plotted = bars.map(({ filters, tick, ...bar }) => ({
     label: `${bar.name}: ${amountText(bar.rows, measure)}`,
     tick,
-    link: listLink({
-      ...(unit === "day" ? { day: since } : { during: `${since}..${until}` }),
-      sort: measure,
-    }),
+    link: listLink({ ...filters, sort: measure }),
     amounts:
       bar.rows.length > 0 && amountOf(bar.rows, measure) === undefined
         ? undefined
@@ -62,7 +70,8 @@ function Legend({
   rows,
   series,
   measure,
-}: Figures & { readonly series: readonly Series[] }): JSX.Element {
+  filters,
+}: Figures & { readonly series: readonly Series[]; readonly filters?: Filters }): JSX.Element {
   return (
     <>
       <li>
@@ -70,7 +79,7 @@ function Legend({
         <strong>{amountText(rows, measure)}</strong>
       </li>
       {series.map((each, colour) => {
-        const [model, another] = each.models;
+        const [model = "", another] = each.models;
         const own = rowsOf(each, rows);
         return (
           <li>
@@ -78,11 +87,14 @@ function Legend({
             {another !== undefined ? (
               <span>{each.name}</span>
             ) : (
-              <a href={listLink({ model: model || none, sort: measure })} title={withoutControls(each.name)}>
+              <a
+                href={listLink({ ...filters, ...callFilters("model", model), sort: measure })}
+                title={withoutControls(each.name)}
+              >
                 <Text of={each.name} />
               </a>
             )}
-            <span title={measure === "cost" ? spendNote(spendOf(own)) : ""}>{amountText(own, measure)}</span>
+            <span title={measure === "cost" ? costNote(spendOf(own)) : ""}>{amountText(own, measure)}</span>
           </li>
         );
       })}
@@ -100,21 +112,26 @@ function amountText(rows: readonly DayUsage[], measure: Measure): string {
   const amount = amountOf(rows, measure);
   if (isOnlyStopped(spend)) return "stopped";
   if (measure === "tokens") return tokensText(amount);
-  return amount === undefined ? "no price" : costText(spend);
+  return amount === undefined ? costLack(spend) : costText(spend);
 }
 
 /** The bars cover the period up to today. All time is bounded by its calls alone. */
-export function barsOfReport({ since, until, days }: UsageReport): ReturnType<typeof barsOf> {
-  if (since === undefined) return barsOf(days, []);
+export function barsOfReport({ since, until, days }: UsageReport): { unit: Unit; bars: ReportBar[] } {
   const last = new Date(Math.min(Date.now(), (until?.getTime() ?? Infinity) - 1));
-  const { unit, bars } = barsOf(
-    days,
-    [since, last].map((date) => localTime(date).slice(0, 10)),
-  );
-  const [first, ...later] = bars;
-  const startTime = localTime(since).slice(11, 16);
-  if (first === undefined || startTime === "00:00") return { unit, bars };
-  // The last hours of a day must not pass for all of it.
-  if (first.rows.length === 0) return { unit, bars: later };
-  return { unit, bars: [{ ...first, name: `${first.name}, from ${startTime}` }, ...later] };
+  const bounds = since === undefined ? [] : [since, last].map((date) => localTime(date).slice(0, 10));
+  const { unit, bars } = barsOf(days, bounds);
+  const clipped = bars.flatMap((bar) => {
+    const [first, end] = [midnightOf(bar.since), midnightOf(bar.until)];
+    const from = since !== undefined && since > first ? since : undefined;
+    const to = until !== undefined && until < end ? until : undefined;
+    if (from !== undefined && bar.rows.length === 0) return [];
+    // Some hours of a day must not pass for all of it.
+    const name = [
+      bar.name,
+      from && `from ${localTime(from).slice(11, 16)}`,
+      to && to.getTime() < Date.now() && `until ${localTime(to).slice(11, 16)}`,
+    ];
+    return { ...bar, name: name.filter(Boolean).join(", "), filters: timeFilters(from ?? first, to ?? end) };
+  });
+  return { unit, bars: clipped };
 }

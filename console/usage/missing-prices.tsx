@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import type { ModelNameUsage, UsageReport } from "../../src/client/usage.ts";
 import { exactModels } from "../../src/core/model-parts.ts";
-import { callsWithoutPrice } from "../../src/core/money.ts";
+import { callsToPrice } from "../../src/core/money.ts";
 import { missingPrices, rateFlags, rateUnits } from "../../src/core/price-hints.ts";
 import { Command } from "../shell/copy.tsx";
 import { count, counted } from "../shell/format.ts";
@@ -14,19 +14,25 @@ export function MissingPrices({ report }: { readonly report: UsageReport }): JSX
   const models = exactModels(report.models);
   const stopped = report.totals.stopAllowance?.unpricedModels ?? [];
   const unpriced = models
-    .map((model) =>
-      stopped.includes(model.name)
-        ? { model, calls: model.spend?.unpricedCalls ?? 0, obstacle: undefined }
-        : { model, calls: callsWithoutPrice(model.spend), obstacle: obstacleOf(model) },
-    )
+    .map((model) => ({
+      model,
+      calls:
+        callsToPrice(model.spend) + (stopped.includes(model.name) ? (model.spend?.stoppedCalls ?? 0) : 0),
+    }))
     .filter(({ calls }) => calls > 0)
     .sort((a, b) => b.calls - a.calls);
+  const tokenless = models.filter(({ spend }) => spend?.tokenlessCalls);
   const unrated = models.flatMap((model) => missingPrices(model).map((price) => ({ model, ...price })));
   return (
     <>
       {unpriced.length > 0 && (
         <ShortList name="Models without a price" items={unpriced}>
           {(lack) => <MissingPrice {...lack} />}
+        </ShortList>
+      )}
+      {tokenless.length > 0 && (
+        <ShortList name="Calls without tokens" items={tokenless}>
+          {(model) => <MissingTokens of={model} />}
         </ShortList>
       )}
       {unrated.length > 0 && (
@@ -66,11 +72,9 @@ function MissingRate({
 function MissingPrice({
   model,
   calls,
-  obstacle,
 }: {
   readonly model: ModelNameUsage;
   readonly calls: number;
-  readonly obstacle: string | undefined;
 }): JSX.Element {
   return (
     <div class="titled">
@@ -80,25 +84,37 @@ function MissingPrice({
         </strong>
         : no price for {count(calls)} of {counted(model.calls, "call")}.{" "}
         <span class="muted">
-          {obstacle ??
-            `Set one in ${rateUnits(model.neededRates)}, or give --like MODEL for a deployment of a known model. It applies to past calls that told their tokens.`}
+          {model.name === ""
+            ? "The application does not name the model."
+            : `Set one in ${rateUnits(model.neededRates)}, or give --like MODEL for a deployment of a known model. It applies to past calls that told their tokens.`}
         </span>
       </p>
-      {obstacle === undefined && (
+      {model.name !== "" && (
         <Command name="the command" words={priceCommand(model.name, model.neededRates)} />
       )}
     </div>
   );
 }
 
-/** Returns why no price would help. */
-function obstacleOf(model: ModelNameUsage): string | undefined {
-  const { name, tokens, failures, spend } = model;
-  const hasTokens = Number(tokens ?? 0) > 0;
-  const lacksPrice = hasTokens && spend?.total === undefined;
-  if (!lacksPrice && callsWithoutPrice(spend) <= failures) return "A failed call usually has no tokens.";
-  if (name === "") return "The application does not name the model.";
-  return hasTokens ? undefined : "The application does not send the tokens.";
+function MissingTokens({
+  of: { name, calls, failures, spend },
+}: {
+  readonly of: ModelNameUsage;
+}): JSX.Element {
+  const lacking = spend?.tokenlessCalls ?? 0;
+  return (
+    <p>
+      <strong>
+        <Text of={name || "(no name)"} />
+      </strong>
+      : no tokens for {count(lacking)} of {counted(calls, "call")}.{" "}
+      <span class="muted">
+        {failures > 0 && "A failed call usually has none. "}
+        {lacking > failures &&
+          `The application has not sent ${failures > 0 ? "those of the others" : "them"}. Senders, under More, tells how to send them.`}
+      </span>
+    </p>
+  );
 }
 
 /** A stored name must not pass for a flag. */

@@ -6,9 +6,8 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import { moveFocus } from "../chart/chart.tsx";
+import { moveFocus, scaleMark } from "../chart/chart.tsx";
 import type { Measure } from "./day-bars.ts";
-import { tokensText } from "./totals.tsx";
 
 export interface PlotBar {
   /** For screen readers: its time and its figure. */
@@ -35,12 +34,12 @@ const ticksMax = 8;
 const dollars = new Intl.NumberFormat("en", {
   style: "currency",
   currency: "USD",
-  maximumFractionDigits: 6,
+  maximumFractionDigits: 12,
   trailingZeroDisplay: "stripIfInteger",
 });
 
 export function spendScaleText(measure: Measure): PlotProps["scaleText"] {
-  return (amount) => (measure === "cost" ? dollars.format(amount) : tokensText(amount));
+  return (amount) => (measure === "cost" ? dollars.format(amount) : scaleMark(amount));
 }
 
 /** It is one stop of the Tab key. */

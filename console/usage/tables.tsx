@@ -5,16 +5,14 @@
  */
 
 import type { ComponentChildren, ComponentProps, JSX } from "preact";
-import { useState } from "preact/hooks";
 import type { CallUsage, FailureGroup, Spender } from "../../src/client/usage.ts";
-import { otherNamesOf } from "../../src/core/model-parts.ts";
 import { isOnlyStopped, modelLabel } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
-import { count } from "../shell/format.ts";
+import { count, counted } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Table, Text, Time } from "../shell/parts.tsx";
-import { contextLink, parameter, personLink } from "../shell/router.ts";
-import { failureLink, listLink, none } from "./links.ts";
+import { amendAddress, contextLink, parameters } from "../shell/router.ts";
+import { callFilters, failureLink, listLink } from "./links.ts";
 import { tokensText } from "./totals.tsx";
 
 export type Columns = ComponentProps<typeof Table>["columns"];
@@ -151,13 +149,20 @@ export function ExpensiveUsers({ of: spenders }: { readonly of: readonly Spender
     >
       {(spender) => (
         <>
-          <NameCell name={spender.id} link={personLink(spender.id, parameter("prefix"))} />
+          <NameCell name={spender.id} link={listLink({ user: spender.id, sort: "cost" })} />
           <td class="number">{count(spender.conversations)}</td>
           <SpendCells of={spender} />
         </>
       )}
     </Ranking>
   );
+}
+
+/** Tells if the address has the list with this name unfolded, and returns how to change that. */
+export function unfolding(name: string): [showsAll: boolean, toggle: () => void] {
+  const others = parameters("all").filter((each) => each !== name);
+  const showsAll = parameters("all").includes(name);
+  return [showsAll, () => amendAddress({ all: showsAll ? others : [...others, name] })];
 }
 
 export function Ranking<Row>({
@@ -170,7 +175,7 @@ export function Ranking<Row>({
   shownAtFirst,
   children,
 }: RankingProps<Row>): JSX.Element {
-  const [showsAll, setShowsAll] = useState(false);
+  const [showsAll, toggle] = unfolding(name);
   return (
     <section class="titled ranking">
       <div class="heading">
@@ -178,7 +183,7 @@ export function Ranking<Row>({
         {choice}
         {rows.length > 1 && <small class="muted">{hint}</small>}
         {rows.length > shownAtFirst && (
-          <button type="button" class="at-end" onClick={() => setShowsAll(!showsAll)}>
+          <button type="button" class="at-end" onClick={toggle}>
             {showsAll ? "Show fewer" : `Show all ${count(rows.length)}`}
             <span class="unseen"> {name.toLowerCase()}</span>
           </button>
@@ -207,16 +212,18 @@ function NameCell({ name, link }: Readonly<Record<"name" | "link", string>>): JS
   );
 }
 
-/** The list does not know which model is behind a deployment, so each name has its own link. */
+/** The list does not know which model is behind a deployment, so each name has its own link and count. */
 function JoinedNames({ of: model }: { readonly of: CallUsage }): JSX.Element {
+  const parts = model.parts.toSorted((a, b) => Number(b.name === model.name) - Number(a.name === model.name));
   return (
     <th scope="row" class="one-line joined-names">
-      {[model.name, ...otherNamesOf(model)].map((name, at) => (
+      {parts.map(({ name, calls }, at) => (
         <div>
           {at > 0 && <span class="muted">with </span>}
-          <a href={listLink({ model: name })} title={withoutControls(name)}>
+          <a href={listLink(callFilters("model", name))} title={withoutControls(name)}>
             <Text of={name} />
-          </a>
+          </a>{" "}
+          <small class="muted">{counted(calls, "call")}</small>
         </div>
       ))}
     </th>
@@ -236,7 +243,7 @@ function CallCells(props: {
       {parts.length > 0 ? (
         <JoinedNames of={props.of} />
       ) : (
-        <NameCell name={modelLabel(name, spend)} link={listLink({ [props.filter]: name || none })} />
+        <NameCell name={modelLabel(name, spend)} link={listLink(callFilters(props.filter, name))} />
       )}
       <td class="number">{count(calls)}</td>
       <td class={`number ${failures > 0 ? "error-text" : "muted"}`}>{count(failures)}</td>

@@ -6,12 +6,11 @@
 
 import type { JSX } from "preact";
 import type { UsageInterval, UsageReport } from "../../src/client/usage.ts";
-import { percentText } from "../../src/core/turn-figures.ts";
 import { costText } from "../shell/cost-text.ts";
-import { count, counted, durationText } from "../shell/format.ts";
+import { count, counted, durationText, shareText } from "../shell/format.ts";
 import { timesText } from "../shell/period-name.ts";
 import { scaleTopOf } from "./day-bars.ts";
-import { type Filters, listLink } from "./links.ts";
+import { type Filters, listLink, timeFilters } from "./links.ts";
 import { Plot, spendScaleText } from "./plot.tsx";
 import { tokensText } from "./totals.tsx";
 
@@ -52,7 +51,7 @@ const drawings = {
       outcomes: { turns, failedTurns, thumbsDown } = { turns: 0, failedTurns: 0, thumbsDown: 0 },
     }) => [
       ["Failed", count(failedTurns)],
-      ["Share of the turns", percentText(failedTurns, turns)],
+      ["Share of the turns", shareText(failedTurns, turns)],
       ["Thumbs down", count(thumbsDown)],
     ],
     // The middle of the scale is a whole number too.
@@ -97,15 +96,11 @@ export function TimelineChart({ name, report, measure }: TimelineProps): JSX.Ele
   const bars = timeline.map((interval) => {
     const { since = new Date(0), until = new Date() } = interval;
     const figures = drawing.linesOf(interval).map((line) => line.join(" "));
-    const isDay = unit === "day" && timesText(since, until) === tickFormat.format(since);
     return {
       name: timesText(since, until),
       label: `${timesText(since, until)}: ${figures.join(", ")}`,
       tick: tickFormat.format(unit === "hour" ? new Date(interval.name) : since),
-      link: listLink({
-        day: isDay ? interval.name : `${since.toISOString()}..${until.toISOString()}`,
-        ...drawing.filters,
-      }),
+      link: listLink({ ...timeFilters(since, until), ...drawing.filters }),
       amounts: drawing.amountsOf(interval),
     };
   });

@@ -6,10 +6,9 @@
 
 import type { JSX } from "preact";
 import type { UsageReport, UsageTotals } from "../../src/client/usage.ts";
-import { callsWithoutPrice, spendNote } from "../../src/core/money.ts";
-import { percentText } from "../../src/core/turn-figures.ts";
-import { costText } from "../shell/cost-text.ts";
-import { count, durationText, localTime } from "../shell/format.ts";
+import { callsWithoutPrice } from "../../src/core/money.ts";
+import { costNote, costText } from "../shell/cost-text.ts";
+import { count, durationText, localTime, shareText } from "../shell/format.ts";
 import { listLink } from "./links.ts";
 
 interface Reading {
@@ -26,9 +25,6 @@ interface Figure {
   readonly read: (totals: UsageTotals) => Reading | undefined;
   readonly noteOf: (totals: UsageTotals) => string;
 }
-
-const percent = new Intl.NumberFormat("en", { style: "percent", maximumSignificantDigits: 3 });
-const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 const figures: readonly Figure[] = [
   {
@@ -47,12 +43,12 @@ const figures: readonly Figure[] = [
     isRiseBad: true,
     read({ conversations, failedConversations }) {
       const value = failedConversations / conversations;
-      return conversations === 0 ? undefined : { value, text: percent.format(value) };
+      return conversations === 0 ? undefined : { value, text: shareText(failedConversations, conversations) };
     },
     // The comparison and `usage --check`, whose link leads here, have the rate of turns.
     noteOf: ({ conversations, failedConversations, outcomes }) =>
       `${count(failedConversations)} of ${count(conversations)} failed${
-        outcomes?.turns ? `; ${percentText(outcomes.failedTurns, outcomes.turns)} of turns` : ""
+        outcomes?.turns ? `; ${shareText(outcomes.failedTurns, outcomes.turns)} of turns` : ""
       }`,
   },
   {
@@ -63,7 +59,7 @@ const figures: readonly Figure[] = [
       spend?.total === undefined
         ? undefined
         : { value: spend.total, text: costText(spend), isPartial: callsWithoutPrice(spend) > 0 },
-    noteOf: ({ spend }) => spendNote(spend),
+    noteOf: ({ spend }) => costNote(spend),
   },
   {
     name: "Time to answer",
@@ -76,7 +72,7 @@ const figures: readonly Figure[] = [
 ];
 
 export function tokensText(tokens: number | undefined): string {
-  return tokens === undefined ? "–" : compact.format(tokens);
+  return tokens === undefined ? "–" : count(tokens);
 }
 
 export function Totals({ report: { totals, previous } }: { readonly report: UsageReport }): JSX.Element {
@@ -84,7 +80,7 @@ export function Totals({ report: { totals, previous } }: { readonly report: Usag
     <ul class="usage-totals" aria-label="Totals">
       {figures.map((figure) => (
         <li>
-          <a class="card" href={listLink(figure.filters)}>
+          <a class="card" {...(totals.conversations > 0 ? { href: listLink(figure.filters) } : {})}>
             <span class="muted">{figure.name}</span>
             <strong>{withSmallWords(figure.read(totals)?.text ?? "–")}</strong>
             {previous !== undefined && <Change figure={figure} totals={totals} previous={previous} />}

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { UsageReport } from "../../src/client/usage.ts";
+import { callsToPrice } from "../../src/core/money.ts";
 import { changedLink, parameter } from "../shell/router.ts";
 import { amountOf, rangeText } from "./day-bars.ts";
 import { barsOfReport, DayChart } from "./day-chart.tsx";
@@ -37,7 +38,7 @@ export function UsageChart({ report }: { readonly report: UsageReport }): JSX.El
       {lack !== undefined ? (
         <p class="muted">{lack}</p>
       ) : isByModel ? (
-        <DayChart name={name} rows={report.days} {...days} measure={by} />
+        <DayChart name={name} rows={report.days} bars={days.bars} measure={by} />
       ) : (
         <TimelineChart name={name} report={report} measure={by} />
       )}
@@ -49,5 +50,7 @@ function lackOf({ days, totals }: UsageReport, by: (typeof measures)[number]["by
   if (by === "failures") return undefined;
   if (by === "time") return totals.timeToAnswer ? undefined : "No turn of this period has told its duration.";
   if (amountOf(days, by) !== undefined) return undefined;
-  return `No call of this period has ${by === "cost" ? "a price" : "told its tokens"}.`;
+  return by === "cost" && callsToPrice(totals.spend) > 0
+    ? "The calls of this period have no price."
+    : "No call of this period has told its tokens.";
 }

@@ -5,6 +5,7 @@ import { hex } from "../../src/core/hex.ts";
 import { inWords } from "../../src/core/tlog/in-words.ts";
 import { EntryFacts, Fact } from "../proof/facts.tsx";
 import { noWebCrypto } from "../proof/trusted-key.tsx";
+import { useDownload } from "../shell/download.tsx";
 import { count, size } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Badge, Heading, Problem, Text } from "../shell/parts.tsx";
@@ -16,6 +17,7 @@ import { ConversationRecord, ConversationSummary } from "./proven-conversation.t
 import { type Choices, type Given, type Part, type Verdict, verdictOf } from "./verdict.ts";
 
 export function VerifyPage(): JSX.Element {
+  const { linkTo, outcome: savingOutcome } = useDownload();
   const [given, setGiven] = useState<Given>({});
   const [choices, setChoices] = useState<Choices>({});
   const clear = (): void => {
@@ -62,13 +64,14 @@ export function VerifyPage(): JSX.Element {
         page, and sent nowhere.{" "}
         {!isSavedCopy && (
           <>
-            <a href={pageLink("verify")} download="converge-ledger-verify.html">
+            <a {...linkTo({ name: "converge-ledger-verify.html", url: pageLink("verify") })}>
               Save this page
             </a>{" "}
             to verify without a server.
           </>
         )}
       </p>
+      <div>{savingOutcome}</div>
       <Problem text={noWebCrypto && `Signatures cannot be checked: ${noWebCrypto}, or use a saved copy.`} />
       <div class="beside">
         <Field

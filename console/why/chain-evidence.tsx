@@ -13,7 +13,7 @@ import {
   SaveEvidence,
   unwitnessedWords,
 } from "../proof/save-evidence.tsx";
-import { fileName } from "../proof/save.ts";
+import { fileName } from "../proof/file-name.ts";
 import { noWebCrypto } from "../proof/trusted-key.tsx";
 import { Command } from "../shell/copy.tsx";
 import { count } from "../shell/format.ts";

@@ -1,7 +1,9 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { asError } from "../core/errors.js";
+import { FollowContextsResponseSchema } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { isAway } from "./addresses.js";
+import { parseFollowPage } from "./follow-page.js";
 import { responseError } from "./response-error.js";
 import { joinBytes } from "./split-value.js";
 import { unreachable } from "./unreachable.js";
@@ -78,7 +80,7 @@ function settle(call, head, body) {
 }
 export function parseAnswer({ output }, bytes) {
     try {
-        return fromBinary(output, bytes);
+        return output === FollowContextsResponseSchema ? parseFollowPage(bytes) : fromBinary(output, bytes);
     }
     catch (error) {
         throw new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal);

@@ -1,4 +1,5 @@
-import { checkOptions } from "./options.js";
+import { defined } from "../core/defined.js";
+import { checkOptions, readPrefix } from "./options.js";
 export function argument(name, rule) {
     return (value, call) => rule(value, name, call);
 }
@@ -20,7 +21,11 @@ function checkedMethod(call, method, row) {
     const rules = iterates ? row.iterates : row;
     return (...given) => {
         try {
-            checkArguments(call, given, typeof rules === "function" ? rules(given[0], given[1]) : rules);
+            const ofForm = typeof rules === "function" ? rules(given[0], given[1]) : rules;
+            checkArguments(call, given, ofForm);
+            for (const [at, rule] of ofForm.entries())
+                if (typeof rule === "object" && rule?.["prefix"] === readPrefix)
+                    given[at] = withoutStars(given[at]);
         }
         catch (error) {
             if (iterates)
@@ -29,6 +34,13 @@ function checkedMethod(call, method, row) {
         }
         return method(...given);
     };
+}
+function withoutStars(options) {
+    if (options === undefined)
+        return options;
+    const { prefix, prefixes } = options;
+    const bare = (text) => text.replace(/\*$/, "");
+    return { ...options, ...defined({ prefix: prefix && bare(prefix), prefixes: prefixes?.map(bare) }) };
 }
 function checkArguments(call, given, rules) {
     for (let at = 0; at < Math.max(given.length, rules.length); at++) {

@@ -1,76 +1,60 @@
 import { Code, ConnectError } from "@connectrpc/connect";
+import { shareName } from "../core/context-share.js";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
-import { ConsumerPosition } from "./consumer-position.js";
 import { readFailure } from "./failure.js";
 import { oncePerMinute } from "./once-per-minute.js";
+import { WorkerRun } from "./worker-run.js";
 const heartbeatMs = 5000;
-export async function consume(ledger, name, options, handler) {
+export async function consume(ledger, consumer, options, handler) {
     checkArguments(options, handler);
-    const { prefix = "", key = "", signal, saveAfterMs = 1000, saveAfterEntries = 1000 } = options;
-    const ending = new AbortController();
-    const end = () => ending.abort(signal?.reason);
-    // Edge runtimes have no AbortSignal.any.
-    signal?.addEventListener("abort", end);
-    if (signal?.aborted)
-        end();
-    let position;
+    const { prefix = "", key = "", share, signal, concurrency = 1, onNotice = refuseGap } = options;
+    const name = share === undefined ? consumer : shareName(consumer, share);
+    const parts = {
+        watch: (from) => ledger.watchAll({ ...from, prefix, key, share, heartbeatMs }),
+        save: (cursor, previous, saving) => ledger.saveProgress({ name, prefix, key, cursor, previous }, saving),
+        handler,
+        concurrency,
+        signal,
+        untilCaughtUp: options.untilCaughtUp === true,
+        saveAfterMs: options.saveAfterMs ?? 1000,
+        saveAfterEntries: options.saveAfterEntries ?? Math.max(1000, 4 * concurrency),
+        onNotice,
+        onErased: options.onErased ?? oncePerMinute(warnOfErased),
+        onOtherWorker: oncePerMinute(() => warn(`another worker saves under the name ${quote(name)}, so both get every entry; give each a share`)),
+        onHeldUp: oncePerMinute((entry) => warn(`consumer ${quote(name)} reads no more until entry ${entry} is handled: it holds saveAfterEntries entries or 64 MiB`)),
+        onUnnamedFailure: (entry) => warn(`the handler of consumer ${quote(name)} has failed at entry ${entry}`),
+    };
+    let cursor = await savedCursor(ledger, name, { prefix, key }, signal);
+    while (cursor !== undefined) {
+        const run = new WorkerRun(parts, cursor);
+        cursor = await run.run();
+        if (cursor === undefined || !run.hasBegun)
+            continue;
+        const message = `consumer ${quote(name)} was reset, and continues at its new position`;
+        await onNotice({ kind: "replay", reason: "consumer-reset", message, cursor });
+    }
+}
+async function savedCursor({ consumers }, name, { prefix, key }, signal) {
     try {
-        const cursor = await savedCursor(ledger.consumers, name, { prefix, key }, ending.signal);
-        position = new ConsumerPosition({
-            cursor,
-            save: (newer, saving) => ledger.consumers.save(name, { prefix, key, cursor: newer }, { signal: saving }),
-            saveAfterMs,
-            saveAfterEntries,
-            ending,
-        });
-        const after = cursor === "" ? undefined : cursor;
-        for await (const item of ledger.watchAll({
-            prefix,
-            key,
-            onErased: options.onErased ?? oncePerMinute(warnOfErased),
-            heartbeatMs,
-            onProgress: position.moved,
-            signal: ending.signal,
-            ...defined({ after }),
-        })) {
-            ending.signal.throwIfAborted();
-            if (item.kind === "entry")
-                await handler({ contextId: item.contextId, entry: item.entry });
-            else
-                await (options.onNotice ?? refuseGap)(item);
-            await position.advance(item.cursor);
-            if (item.kind === "caught-up" && options.untilCaughtUp === true)
-                break;
-        }
+        const saved = await consumers.get(name, defined({ signal }));
+        // The save of another prefix or key is refused, and says why.
+        return saved.prefix === prefix && saved.key === key ? saved.cursor : "";
     }
     catch (error) {
-        if (signal?.aborted !== true || error !== signal.reason) {
-            // The first failure matters more, and an older position only repeats entries.
-            await position?.finish().catch(() => { });
-            throw error;
-        }
-    }
-    finally {
-        signal?.removeEventListener("abort", end);
-    }
-    await position?.finish();
-}
-async function savedCursor(consumers, name, { prefix, key }, signal) {
-    const saved = await consumers.get(name, { signal }).catch((error) => {
-        signal.throwIfAborted();
-        if (readFailure(error).reason === "CONSUMER_NOT_FOUND")
+        if (signal?.aborted)
             return undefined;
+        if (readFailure(error).reason === "CONSUMER_NOT_FOUND")
+            return "";
         throw error;
-    });
-    // The save of another prefix or key is refused, and says why.
-    const cursor = saved?.prefix === prefix && saved.key === key ? saved.cursor : "";
-    await consumers.save(name, { prefix, key, cursor }, { signal });
-    return cursor;
+    }
 }
 function warnOfErased({ message }) {
-    // oxlint-disable-next-line no-console -- nobody else would learn of the loss
-    console.warn(`converge-ledger: ${message} (at most one warning a minute; onErased gets all)`);
+    warn(`${message} (at most one warning a minute; onErased gets all)`);
+}
+function warn(message) {
+    // oxlint-disable-next-line no-console -- nobody else would learn of it
+    console.warn(`converge-ledger: ${message}`);
 }
 function refuseGap(notice) {
     if (notice.kind !== "failure" || notice.skipped === undefined)
@@ -85,7 +69,7 @@ function checkArguments(options, handler) {
         throw new TypeError("the handler is missing: call consume(name, { prefix }, handler)");
     if (typeof options !== "object" || "after" in options)
         throw new TypeError("consume takes { prefix }, and begins at the saved position; consumers.save sets another");
-    for (const field of ["saveAfterMs", "saveAfterEntries"]) {
+    for (const field of ["concurrency", "saveAfterMs", "saveAfterEntries"]) {
         const value = options[field] ?? 1;
         if (!Number.isInteger(value) || value < 1 || value >= 2 ** 31)
             throw new RangeError(`${field} is ${String(value)}: give a whole number from 1 to ${2 ** 31 - 1}`);

@@ -5,7 +5,10 @@ export interface SavedPosition {
     /** As for `consume`. */
     readonly prefix?: string;
     readonly key?: string;
-    /** The cursor of an item of `watchAll` with this prefix, "now" for the end of the ledger, or "" for its beginning. */
+    /**
+     * The cursor of an item of `watchAll` with this prefix, "now" for the end of the ledger, "" for its beginning, a time such as "2h" or
+     * "2026-12-24T18:30", or "context@5" to pass the first waiting entry.
+     */
     readonly cursor: string;
 }
 export interface ConsumerCalls {
@@ -13,7 +16,7 @@ export interface ConsumerCalls {
     list(options?: CallOptions): AsyncGenerator<Consumer, void>;
     /** Throws NOT_FOUND if there is no such consumer. */
     get(name: string, options?: CallOptions): Promise<Consumer>;
-    /** Sets the position, and creates the consumer if necessary. A running worker overwrites it with its next save. */
+    /** Sets the position, and creates the consumer if necessary. A running `consume` continues from there. */
     save(name: string, position: SavedPosition, options?: CallOptions): Promise<void>;
     /** Returns false if there is no such consumer. */
     delete(name: string, options?: CallOptions): Promise<boolean>;

@@ -18,7 +18,7 @@ export function consumerCalls(service, call) {
         async save(name, { prefix = "", key = "", cursor }, { signal } = {}) {
             if (typeof cursor !== "string")
                 throw new TypeError('cursor is missing: give that of an item, "now", or ""');
-            await call(signal, (how) => service.saveConsumer({ name, prefix, key, cursor }, how));
+            await call(signal, (how) => service.saveConsumer({ name, prefix, key, cursor, reset: true }, how));
         },
         async delete(name, { signal } = {}) {
             return (await call(signal, (how) => service.deleteConsumer({ name }, how))).deleted;

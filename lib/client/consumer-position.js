@@ -3,57 +3,81 @@ import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
 const finishMs = 5000;
 const retryMs = 250;
+const pollMs = 5000;
 export class ConsumerPosition {
     #parts;
     #saves = new SerialQueue();
     #cursor;
     #savedCursor;
     #handledItems = 0;
+    #sentItems = 0;
     #savedItems = 0;
+    #isSaveQueued = false;
     #timer;
+    #poll;
+    #continueAt;
     constructor(parts) {
         this.#parts = parts;
         this.#cursor = parts.cursor;
         this.#savedCursor = parts.cursor;
     }
-    moved = (cursor) => {
-        this.#cursor = cursor;
-        this.#timer ??= setTimeout(() => this.#saveInBackground(), this.#parts.saveAfterMs);
-    };
-    async advance(cursor) {
-        const { saveAfterEntries, ending } = this.#parts;
-        this.#handledItems += 1;
-        this.moved(cursor);
-        if (this.#handledItems - this.#savedItems >= saveAfterEntries)
-            await this.#saves.run(() => this.#save(ending.signal));
+    get unsavedItems() {
+        return this.#handledItems - this.#savedItems;
     }
+    get continueAt() {
+        return this.#continueAt;
+    }
+    async begin() {
+        await this.#save(this.#parts.ending.signal);
+        this.#poll = setInterval(() => this.#saveInBackground(), pollMs);
+    }
+    moved = (cursor, items) => {
+        const { saveAfterMs, saveAfterEntries } = this.#parts;
+        this.#cursor = cursor;
+        this.#handledItems += items;
+        this.#timer ??= setTimeout(() => this.#saveInBackground(), saveAfterMs);
+        if (2 * (this.#handledItems - this.#sentItems) >= saveAfterEntries)
+            this.#saveInBackground();
+    };
     async finish() {
         clearTimeout(this.#timer);
+        clearInterval(this.#poll);
         this.#parts.ending.abort();
         const late = new AbortController();
         const text = `the consumer's position was not saved within ${finishMs} ms; its last entries will be repeated`;
         const deadline = setTimeout(() => late.abort(new Error(text)), finishMs);
-        await this.#saves.run(() => this.#save(late.signal)).finally(() => clearTimeout(deadline));
+        const save = async () => {
+            if (this.#cursor !== this.#savedCursor)
+                await this.#save(late.signal);
+        };
+        await this.#saves.run(save).finally(() => clearTimeout(deadline));
     }
     #saveInBackground() {
         const { ending } = this.#parts;
-        const save = () => {
+        if (this.#isSaveQueued || ending.signal.aborted)
+            return;
+        this.#isSaveQueued = true;
+        const save = async () => {
             // Only now, so that saves do not pile up behind one that waits for the server.
+            this.#isSaveQueued = false;
+            clearTimeout(this.#timer);
             this.#timer = undefined;
-            return this.#save(ending.signal);
+            await this.#save(ending.signal);
         };
         this.#saves.run(save).catch((error) => ending.abort(error));
     }
     async #save(signal) {
-        for (;;) {
-            const items = this.#handledItems;
+        while (this.#continueAt === undefined) {
+            this.#sentItems = this.#handledItems;
             const cursor = this.#cursor;
             try {
-                if (cursor !== this.#savedCursor)
-                    await this.#parts.save(cursor, signal);
+                const answer = await this.#parts.save(cursor, this.#savedCursor, signal);
                 this.#savedCursor = cursor;
-                this.#savedItems = items;
-                return;
+                this.#savedItems = this.#sentItems;
+                this.#continueAt = answer.continueAt;
+                if (answer.continueAt !== undefined)
+                    this.#parts.ending.abort();
+                return this.#parts.onSaved(answer);
             }
             catch (error) {
                 signal.throwIfAborted();

@@ -51,6 +51,8 @@ export type TranscriptPart = Readable<wire.MessagePart>;
 export type ConversationCountOptions = FilterOptions<typeof countFilters> & Pick<ConversationsOptions, "signal"> & {
     /** Stops early, and gives large numbers as lower bounds. */
     readonly quick?: boolean;
+    /** Counts nothing, and takes `agents` and `labels` from all conversations of the period. */
+    readonly choicesOnly?: boolean;
 };
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 export interface TitleOptions {

@@ -44,7 +44,8 @@ export function conversationCalls(service, call) {
             return { conversations, nextPageToken: pageToken, gaps: [...gaps], ...defined({ behind }) };
         },
         async countConversations(options = {}) {
-            const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
+            const { quick = false, choicesOnly = false } = options;
+            const request = { list: filterFields(countFilters, options), quick, choicesOnly };
             return readable(await call(options.signal, (how) => service.countConversations(request, how)));
         },
         conversation: (contextId, { signal } = {}) => call(signal, async (how) => {

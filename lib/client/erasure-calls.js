@@ -15,13 +15,15 @@ export function erasureCalls(service, call, callOneNode) {
         compact: ({ signal } = {}) => callOneNode(signal, (how) => service.compact({}, how)),
     };
 }
+export function isSequence(value) {
+    return (typeof value === "bigint" || Number.isSafeInteger(value)) && Number(value) >= 1;
+}
 function rangeOf(entries) {
     if (entries === "all")
         return { whole: true };
     const range = typeof entries === "object" && entries !== null ? entries : { from: entries, to: entries };
     for (const [name, value] of Object.entries(range)) {
-        const isSequence = (typeof value === "bigint" || Number.isSafeInteger(value)) && value >= 1;
-        if (!isSequence || (name !== "from" && name !== "to"))
+        if (!isSequence(value) || (name !== "from" && name !== "to"))
             throw new TypeError(`${name}: ${String(value)} does not say what to erase: give a sequence, { from, to }, or "all"`);
     }
     const { from, to } = range;

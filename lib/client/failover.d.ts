@@ -24,6 +24,8 @@ export declare class Failover {
     watch(cut: AbortController): () => void;
     /** Notes that the node of the latest attempt has timed out. */
     leave(): void;
+    /** Notes that the node of the latest attempt cannot serve, so that the next attempt goes to another. */
+    avoid(): void;
     /** Notes a failure. Returns true if the next node is to be tried at once, whatever `retryMs` says. */
     movesOn({ transient, httpStatus, retryAfterMs }: Failure): boolean;
 }

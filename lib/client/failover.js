@@ -130,6 +130,9 @@ export class Failover {
         this.#hasTimedOut = true;
         this.#nodes.rotation.leave(this.#address);
     }
+    avoid() {
+        this.#nodes.rotation.leave(this.#address);
+    }
     movesOn({ transient, httpStatus = 0, retryAfterMs }) {
         this.#failures += 1;
         this.#closed = isAway(httpStatus) && retryAfterMs > 0 ? this.#closed + 1 : 0;

@@ -147,8 +147,8 @@ export interface LedgerClient extends ConversationCalls, ConversationErasureCall
      */
     watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
     /**
-     * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry at
-     * a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
+     * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry of
+     * a context at a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
      */
     consume(name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
     /** Lists contexts in the byte order of their ids. */

@@ -67,6 +67,7 @@ export function uncheckedClient(options, rotation = new AddressRotation(readAddr
     const { addresses } = rotation;
     const transport = ledgerTransport(options, rotation);
     const contexts = createClient(ContextService, transport);
+    const consumers = createClient(ConsumerService, transport);
     const ledger = createClient(LedgerService, transport);
     const policy = {
         attemptsMax: options.attemptsMax ?? Infinity,
@@ -140,7 +141,7 @@ export function uncheckedClient(options, rotation = new AddressRotation(readAddr
         watch: (contextId, range = {}) => follow(contextId, range),
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
         watchAll: (range = {}) => watchAll(ledger, range, policy),
-        consume: (name, range, handler) => consume(calls, name, range, handler),
+        consume: (name, range, handler) => consume(workerCalls, name, range, handler),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         search: (first, second) => {
@@ -178,9 +179,13 @@ export function uncheckedClient(options, rotation = new AddressRotation(readAddr
         access: accessCalls(createClient(AccessService, transport), call),
         attributes: attributeCalls(createClient(AttributeService, transport), call),
         prices: priceCalls(createClient(PriceService, transport), call),
-        consumers: consumerCalls(createClient(ConsumerService, transport), call),
+        consumers: consumerCalls(consumers, call),
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
+    };
+    const workerCalls = {
+        ...calls,
+        saveProgress: (progress, signal) => call(signal, (how) => consumers.saveConsumer(progress, how)),
     };
     return { ...calls, ...valueCalls(calls) };
 }

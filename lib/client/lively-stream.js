@@ -55,6 +55,9 @@ export async function* reconnecting({ open, read, recover, mayPass, heartbeatMs 
             if (!(error instanceof ConnectError))
                 throw error;
             failure = readFailure(error);
+            // A stream has the status 200, whatever ends it.
+            if (failure.code === "UNAVAILABLE")
+                failover?.avoid();
             if (hasMessages)
                 failover = failoverOf(policy);
             else if (failover?.movesOn(failure) === true) {

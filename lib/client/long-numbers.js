@@ -1,4 +1,5 @@
 import { parseWrittenNumbers, reviveNumbers } from "../core/exact-json.js";
+import { mayHaveSpellings, parseWithSpellings } from "../core/written-numbers.js";
 class LongNumber extends Number {
     #digits;
     constructor(digits) {
@@ -22,7 +23,13 @@ export function parseUnrounded(text) {
     // A double holds every number of up to 15 digits with a moderate exponent.
     if (!/\d[\d.]{15}|\d[eE][-+]?\d{3}/.test(text))
         return JSON.parse(text);
-    return reviveNumbers(text, (value, source) => (isHeld(value, source) ? value : new LongNumber(source)));
+    return reviveNumbers(text, unrounded);
+}
+export function parseAsWritten(text) {
+    return mayHaveSpellings(text) ? parseWithSpellings(text, unrounded) : JSON.parse(text);
+}
+function unrounded(value, source) {
+    return isHeld(value, source) ? value : new LongNumber(source);
 }
 function isHeld(value, source) {
     const shortest = String(value);

@@ -1,9 +1,10 @@
+import { isShare, sharesMax } from "../core/context-share.js";
 import { quote } from "../core/errors.js";
 import { filtersOf } from "../core/filters/filter.js";
 import { countFilters, listFilters, usageFilters } from "../core/filters/tables.js";
 import { furtherRates } from "../core/price-rates.js";
 import { argument } from "./checked-calls.js";
-import { amount, bytes, callback, checkOptions, flag, isRecord, nested, neverEmpty, neverUndefined, numberRule, object, oneOf, partOf, record, ruleOf, signal, text, textList, texts, whole, } from "./options.js";
+import { amount, bytes, callback, checkOptions, flag, isRecord, nested, neverEmpty, neverUndefined, numberRule, object, oneOf, partOf, readPrefix, record, ruleOf, signal, text, textList, texts, whole, } from "./options.js";
 const list = ruleOf("a list", Array.isArray);
 const pageSize = numberRule("a whole number from 1 on, or Infinity", (value) => value >= 1 && Math.floor(value) === value);
 const pageToken = ruleOf("text", (value) => value === null || typeof value === "string");
@@ -38,6 +39,11 @@ export const clientRules = {
     timeoutMs: amount,
     readYourWrites: flag,
     onRetry: callback,
+};
+const share = (value, name, call) => {
+    checkOptions(call, value, { index: whole, count: whole }, name);
+    if (value !== undefined && !isShare(value))
+        throw new RangeError(`${name} is ${JSON.stringify(value)}: give { index, count }, with a count from 1 to ${sharesMax} and an index from 0 that is below it`);
 };
 const call = { signal };
 const appending = {
@@ -94,7 +100,7 @@ const watch = {
 const selection = {
     ...call,
     context: neverEmpty(text, "an id"),
-    prefix: text,
+    prefix: readPrefix,
     text,
     key: neverEmpty(texts),
     by: neverEmpty(texts),
@@ -125,13 +131,15 @@ const wordless = {
 };
 export const searchRules = { ...wordless, text };
 const filterKinds = { text, texts, repeated: texts, list: textList, flag, time };
-const mayBeEmpty = ["prefix", "text", "label", "timeZone", "sort"];
+const mayBeEmpty = ["text", "label", "timeZone", "sort"];
 function filterRules(table) {
     const ruleFor = (name, { kind, wanted }) => name === "user"
         ? user
-        : mayBeEmpty.includes(name)
-            ? filterKinds[kind]
-            : neverEmpty(filterKinds[kind], wanted);
+        : name === "prefix"
+            ? readPrefix
+            : mayBeEmpty.includes(name)
+                ? filterKinds[kind]
+                : neverEmpty(filterKinds[kind], wanted);
     const rules = filtersOf(table, "javascript").map((filter) => [filter.name, ruleFor(filter.name, filter)]);
     return Object.fromEntries(rules);
 }
@@ -157,7 +165,7 @@ const erasureRequest = {
     $typeName: false,
 };
 const position = {
-    prefix: text,
+    prefix: readPrefix,
     key: text,
     cursor: true,
     name: false,
@@ -193,8 +201,9 @@ export const callTable = {
         iterates: [
             {
                 ...call,
-                prefix: text,
+                prefix: readPrefix,
                 key: text,
+                share,
                 after: text,
                 heartbeatMs: amount,
                 onErased: callback,
@@ -206,8 +215,10 @@ export const callTable = {
         null,
         {
             ...call,
-            prefix: text,
+            prefix: readPrefix,
             key: text,
+            share,
+            concurrency: true,
             untilCaughtUp: flag,
             saveAfterMs: true,
             saveAfterEntries: true,
@@ -219,10 +230,17 @@ export const callTable = {
     ],
     list: {
         iterates: [
-            { ...call, prefix: text, startAfter: text, limit: whole, withErased: flag, onUnanswered: callback },
+            {
+                ...call,
+                prefix: readPrefix,
+                startAfter: text,
+                limit: whole,
+                withErased: flag,
+                onUnanswered: callback,
+            },
         ],
     },
-    listRecent: [{ ...call, prefix: text, limit: pageSize, pageToken }],
+    listRecent: [{ ...call, prefix: readPrefix, limit: pageSize, pageToken }],
     search: (first) => (typeof first === "string" ? [null, wordless] : [searchRules]),
     scan: { iterates: [{ ...selection, keepParts: flag, onGap: callback }] },
     count: [
@@ -264,7 +282,7 @@ export const callTable = {
             onProgress: callback,
         },
     ],
-    countConversations: [{ ...filterRules(countFilters), ...call, quick: flag }],
+    countConversations: [{ ...filterRules(countFilters), ...call, quick: flag, choicesOnly: flag }],
     usage: [{ ...filterRules(usageFilters), ...call, onProgress: callback }],
     conversation: [null, call],
     input: (answer) => [
@@ -279,7 +297,7 @@ export const callTable = {
     setTitle: [null, null, { ...call, idempotencyKey: text }],
     halves: [null, call],
     stepRecord: [null],
-    senders: [{ ...call, prefix: text, since: time }],
+    senders: [{ ...call, prefix: readPrefix, since: time }],
     sealExtract: [null, call],
     addFeedback: [
         null,
@@ -339,7 +357,7 @@ export const callTable = {
     cluster: {
         status: [null, call],
         replication: [call],
-        contexts: { iterates: [{ ...call, prefix: text }] },
+        contexts: { iterates: [{ ...call, prefix: readPrefix }] },
         forks: { iterates: [{ ...call, contextId: text, hashes: flag }] },
     },
     consumers: {

@@ -24,6 +24,8 @@ export declare function nested(rules: Rules): Rule;
 /** For an argument that may be a whole entry or message: of its further fields, only one that is like an option is refused. */
 export declare function partOf(rules: Rules): Rule;
 export declare const text: Rule;
+/** The prefix of a call that reads. `checkedCalls` removes a final star, which stands for any rest, as in scopes. */
+export declare const readPrefix: Rule;
 export declare const flag: Rule;
 export declare const callback: Rule;
 export declare const object: Rule;

@@ -49,6 +49,7 @@ export function partOf(rules) {
     };
 }
 export const text = ruleOf("text", isText);
+export const readPrefix = ruleOf("text", isText);
 export const flag = ruleOf("true or false", (value) => typeof value === "boolean");
 export const callback = ruleOf("a function", (value) => typeof value === "function");
 export const object = ruleOf("an object", (value) => typeof value === "object" && value !== null);

@@ -3,6 +3,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.js";
 import { asError } from "../core/errors.js";
 import { ContextService } from "../gen/converge/context/v1/context_pb.js";
+import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { orAborted } from "../system/tasks/or-aborted.js";
 import { AppendQueue } from "./append-queue.js";
 import { envelope } from "./envelope-reader.js";
@@ -59,7 +60,7 @@ function isRepeatableAppend(method, input) {
     return (method === ContextService.method.append && "idempotencyKey" in input && Boolean(input.idempotencyKey));
 }
 function isWatch(method) {
-    return method === ContextService.method.watch;
+    return method === ContextService.method.watch || method === LedgerService.method.followContexts;
 }
 function isRead(method) {
     return method === ContextService.method.get;

@@ -6,7 +6,7 @@
 import type { ErasedAttachment, PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.js";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { LedgerEntry } from "./entry.js";
-import type { EraseOptions } from "./erasure-calls.js";
+import { type EraseOptions, type ErasureCalls } from "./erasure-calls.js";
 import type { AppendOptions, EntryOptions, LedgerClient } from "./ledger-client.js";
 import type { CallOptions } from "./call.js";
 import { type NewValue, type PartList, type Value } from "./split-value.js";
@@ -44,11 +44,11 @@ export interface ValueCalls {
     /** Erases an entry together with its parts, feedback, long outputs and copies in traces. It is incomplete if one of `attachments` has `whyStays`. */
     eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
-type Calls = Pick<LedgerClient, "get" | "erase">;
+type Calls = Pick<LedgerClient, "get" | "last" | "erase">;
 type PutCalls = Pick<LedgerClient, "appendBatch" | "why">;
-export declare function valueCalls(ledger: Calls & PutCalls): ValueCalls;
-/** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
-export declare function rangesOfValue(ledger: Calls, contextId: string, entry: LedgerEntry, how: CallOptions): Promise<{
+export declare function valueCalls(ledger: Calls & PutCalls): ValueCalls & Pick<ErasureCalls, "erase">;
+/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onUnread` gets the reason. */
+export declare function rangesOfSequence(ledger: Calls, contextId: string, sequence: bigint, how: CallOptions, onUnread?: (reason: string) => Promise<void>): Promise<{
     from: bigint;
     to: bigint;
 }[]>;

@@ -7,13 +7,21 @@ import { limits } from "../core/limits.js";
 import { brokenValueTexts } from "../core/parsed-sentences.js";
 import { typeName } from "../core/readable-payload.js";
 import { refused } from "../core/reasons.js";
+import { unlessThrown } from "../core/unless-thrown.js";
 import { decodeUtf8 } from "../core/utf8.js";
 import { readReference } from "./causes.js";
+import { isSequence, } from "./erasure-calls.js";
 import { readFailure } from "./failure.js";
 import { parseUnrounded } from "./long-numbers.js";
 import { entriesOfValue, joinBytes, partListType, partsKeyPrefix, } from "./split-value.js";
 export function valueCalls(ledger) {
     return {
+        async erase(contextId, entries, options = {}) {
+            const ranges = isSequence(entries)
+                ? await rangesOfSequence(ledger, contextId, BigInt(entries), defined({ signal: options.signal }))
+                : [entries];
+            return await eraseRanges(ledger, contextId, ranges, options);
+        },
         async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
             if (payload === undefined)
                 throw new TypeError("undefined is no value: give text, bytes, JSON or a stream");
@@ -108,23 +116,44 @@ async function* piecesOf(ledger, contextId, given, options) {
 async function eraseValue(ledger, contextId, given, options) {
     const how = defined({ signal: options.signal });
     const entry = await entryOf(ledger, contextId, given, how);
-    const pending = [];
-    let remnants = [];
-    const attachments = [];
-    for (const [at, range] of (await rangesOfValue(ledger, contextId, entry, how)).entries()) {
-        const attachmentsOf = at === 0 ? entry.sequence : undefined;
-        const answer = await ledger.erase(contextId, range, { ...options, attachmentsOf });
-        pending.push(...answer.pending);
-        attachments.push(...answer.attachments);
-        ({ remnants } = answer);
-    }
+    const ranges = await rangesOfValue(ledger, contextId, entry, how);
+    const { pending, remnants, attachments } = await eraseRanges(ledger, contextId, ranges, {
+        ...options,
+        attachmentsOf: entry.sequence,
+    });
     return {
         pending,
         ...(remnants.length > 0 && { remnants }),
         ...(attachments.length > 0 && { attachments }),
     };
 }
-export async function rangesOfValue(ledger, contextId, entry, how) {
+async function eraseRanges(ledger, contextId, ranges, { attachmentsOf, ...options }) {
+    const answers = [];
+    for (const [at, range] of ranges.entries())
+        answers.push(await ledger.erase(contextId, range, { ...options, ...(at === 0 && { attachmentsOf }) }));
+    return answers.reduce((earlier, answer) => ({
+        ...answer,
+        pending: [...earlier.pending, ...answer.pending],
+        attachments: [...earlier.attachments, ...answer.attachments],
+    }));
+}
+export async function rangesOfSequence(ledger, contextId, sequence, how, onUnread) {
+    try {
+        const [entry] = await ledger.last(contextId, { ...how, before: sequence + 1n, limit: 1 });
+        // An entry that only poses as a split value has no parts.
+        if (entry?.sequence === sequence && unlessThrown(() => partListOf(entry)) !== undefined)
+            return await rangesOfValue(ledger, contextId, entry, how);
+    }
+    catch (error) {
+        // Who may erase need not be allowed to read, and what is damaged can be erased.
+        const { code, message } = readFailure(error);
+        if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS")
+            throw error;
+        await onUnread?.(message);
+    }
+    return [{ from: sequence, to: sequence }];
+}
+async function rangesOfValue(ledger, contextId, entry, how) {
     const list = partListOf(entry);
     const ranges = [];
     const add = ({ sequence }) => {

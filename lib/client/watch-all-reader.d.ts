@@ -32,7 +32,7 @@ export type WatchAllEvent = {
         readonly through: bigint;
     };
 }
-/** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
+/** Entries that were delivered may come again. `reason` is order-replaced, failover, context-moved, or in `consume` consumer-reset. */
  | {
     readonly kind: "replay";
     readonly reason: string;

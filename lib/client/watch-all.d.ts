@@ -5,6 +5,7 @@
  * @module
  */
 import type { Client } from "@connectrpc/connect";
+import type { ContextShare } from "../core/context-share.js";
 import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { RetryPolicy } from "./retry.js";
 import { type ErasedNotice, type WatchAllItem, type WatchAllProgress } from "./watch-all-reader.js";
@@ -14,6 +15,8 @@ export interface WatchAllOptions {
     readonly prefix?: string;
     /** Only entries with this key. */
     readonly key?: string;
+    /** Only this share of the contexts, such as `{ index: 0, count: 4 }`. */
+    readonly share?: ContextShare | undefined;
     /** With `key`: is called and awaited for entries that have lost their keys by erasure. */
     readonly onErased?: (notice: ErasedNotice) => unknown;
     /** The cursor of an item of an earlier watch of the same prefix, or "now" for only new entries; the beginning unless given. */

@@ -18,9 +18,9 @@ async function* withoutErased(items, { onErased, onProgress }) {
     }
     throw new Error("a watch ends only by throwing");
 }
-async function* follow(calls, { prefix = "", key = "", heartbeatMs = 15_000, signal }, policy, reader) {
+async function* follow(calls, { prefix = "", key = "", share, heartbeatMs = 15_000, signal }, policy, reader) {
     const watching = {
-        open: (both) => calls.followContexts({ prefix, key, heartbeatMs, ...reader.request }, { signal: both }),
+        open: (both) => calls.followContexts({ prefix, key, share, heartbeatMs, ...reader.request }, { signal: both }),
         *read(message) {
             for (const item of reader.read(message)) {
                 signal?.throwIfAborted();

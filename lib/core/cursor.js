@@ -40,7 +40,7 @@ export function parseEventId(text, field) {
     }
     return cursor;
 }
-const uint64Max = 2n ** 64n - 1n;
+export const uint64Max = 2n ** 64n - 1n;
 function parsed(text) {
     const [, digits, prefix] = /^(0|[1-9][0-9]{0,19})(?:-([0-9a-f]{16}))?$/.exec(text) ?? [];
     if (digits === undefined)
@@ -67,7 +67,7 @@ function entryCursor(sequence, hashPrefix) {
         return { sequence: Number(sequence), hashPrefix };
     return hashPrefix.every((byte) => byte === 0) ? { sequence: 0 } : undefined;
 }
-function prefixOf(contentHash) {
+export function prefixOf(contentHash) {
     return contentHash.subarray(0, 8);
 }
 function invalid(field, message, value) {

@@ -11,11 +11,11 @@ export const entryTag = {
     appendedAtNs: 0x28,
     metadata: 0x32,
     lamport: 0x38,
+    contentHash: 0x42,
     erased: 0x4a,
     metadataName: 0x0a,
     metadataValue: 0x12,
 };
-const contentHashTag = 0x42;
 export function encodeEntry(entry) {
     const idBytes = utf8Length(entry.id);
     const keyBytes = utf8Length(entry.key);
@@ -86,7 +86,7 @@ export function encodeErased({ sequence, appendedAtNs, lamport }, mark) {
     return bytes;
 }
 export function writeContentHashField(target, offset, contentHash) {
-    return writeHashField(target, offset, contentHashTag, contentHash);
+    return writeHashField(target, offset, entryTag.contentHash, contentHash);
 }
 export function writeHashField(target, offset, tag, hash) {
     target[offset] = tag;

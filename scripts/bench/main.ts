@@ -44,14 +44,17 @@ import { liveFlags, liveOptionsOf } from "./rows/live/options.ts";
 import { phoenix } from "./rows/phoenix.ts";
 import { phoenixSpans } from "./rows/phoenix-spans.ts";
 import { postgresRows } from "./rows/postgres.ts";
+import { workers } from "./rows/workers.ts";
 import { pythonRows } from "./rows/python.ts";
 import { pythonStore } from "./rows/python-store.ts";
 import { readWhileAppend } from "./rows/read-while-append.ts";
 import { search } from "./rows/search.ts";
 import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
+import { sharedTrace } from "./rows/shared-trace.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { erasureCosts } from "./rows/span-costs/erasure.ts";
+import { chatDisk, phoenixChatDisk } from "./rows/span-costs/chat-disk.ts";
 import { expiredSpanDisk } from "./rows/span-costs/expired-disk.ts";
 import { postgresCeiling } from "./rows/span-costs/postgres-ceiling.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
@@ -75,7 +78,10 @@ const rows: readonly Row[] = [
   phoenixSpans,
   postgresSpanDisk,
   expiredSpanDisk,
+  chatDisk,
+  phoenixChatDisk,
   postgresCeiling,
+  sharedTrace,
   hook,
   erasureCosts,
   ...forgetFillRows,
@@ -83,6 +89,7 @@ const rows: readonly Row[] = [
   appendStream,
   appendHttp,
   client,
+  workers,
   ...langgraphRows,
   ...pythonRows,
   pythonStore,
@@ -104,6 +111,7 @@ const rows: readonly Row[] = [
 const recordedRows: ReadonlyMap<RecordedTable, readonly Row[]> = new Map([
   ["clusterLines", clusterCostRows],
   ["erasureLines", forgetRows],
+  ["workerLines", [workers]],
 ]);
 
 const rowNames: ReadonlySet<string> = new Set(rows.flatMap(({ name, group = name }) => [group, name]));
@@ -112,14 +120,14 @@ const help = `bun scripts/bench/main.ts [options] [row...]
 
 rows: ${[...rowNames].join(" ")}
 
-  --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md, benchmarks-entries.md and images/benchmarks.svg
+  --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md and images/benchmarks.svg
   --part NAME        --report: measures only this part, and keeps the other figures of --out, if it has any; may be repeated
-  --render           writes the pages and the chart again from benchmarks.json, without measuring
-  --record           rows cluster-costs or forget: puts their lines into benchmarks.json, and renders the pages
+  --render           writes the page and the chart again from benchmarks.json, without measuring
+  --record           rows cluster-costs, forget or workers: puts their lines into benchmarks.json, and renders the page
   --out FOLDER       --report, --render and --record: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  --report, rows live, chats, search, indexed-against-older, postgres-span-disk, expired-span-disk, catalog, forget, cluster-costs and everyday: the executable of an earlier release
+  --older-server FILE  --report, rows live, chats, search, indexed-against-older, postgres-span-disk, expired-span-disk, chat-disk, catalog, forget, cluster-costs and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -229,7 +237,7 @@ export async function main(): Promise<number> {
   const recorded = recordedRows.entries().find(([, own]) => chosen.every((row) => own.includes(row)))?.[0];
   if (values.record && (recorded === undefined || !existsSync(dataFile(folder)))) {
     console.error(
-      `--record takes only the rows of cluster-costs, or those of forget, and needs ${dataFile(folder)}`,
+      `--record takes only the rows of one of cluster-costs, forget and workers, and needs ${dataFile(folder)}`,
     );
     return 2;
   }

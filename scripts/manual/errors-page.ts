@@ -5,74 +5,55 @@
  */
 
 import { codeNumbers, type ErrorCode } from "../../src/core/errors.ts";
-import { reasons, refused, type Reason } from "../../src/core/reasons.ts";
+import { reasons } from "../../src/core/reasons.ts";
 import { readSources } from "../../test/support/source-files.ts";
-import { code, generatedNotice, literal, table } from "./markdown.ts";
+import { code, generatedNotice } from "./markdown.ts";
 import { otherReasonTexts, reasonTexts } from "./reason-texts.ts";
 
 const introduction = `${generatedNotice("src/core/reasons.ts and scripts/manual")}
 
 # Errors
 
-Every error of [the API](api.md) has a gRPC code, a stable \`reason\` to match in programs, and a message for people. To see one, leave out the key of an append:
+Every error of [the API](api.md) has a gRPC code, a stable \`reason\` to match in programs, and a message for people. Where they apply, it also has \`field\`, \`value\`, \`limit\`, \`sequence\`, and a \`remedy\` that says what to do.
 
-\`\`\`sh
-curl -H 'content-type: application/json' -d '{"contextId":"demo"}' \\
-  http://127.0.0.1:8080/converge.context.v1.ContextService/Append || true
-\`\`\`
+gRPC, Connect and gRPC-Web carry these in \`google.rpc.ErrorInfo\`, with the domain \`converge-ledger\`. \`BadRequest\` lists invalid fields, and \`RetryInfo\` says how long to wait. Plain HTTP sends [problem details](http.md#statuses).
 
-The details of an error are the same in every protocol:
+[The command line](cli-output.md#errors) and [verification](proofs.md#failures) have some reasons of their own. The clients add these:
 
-| detail | content |
-| --- | --- |
-| \`google.rpc.ErrorInfo\` | the domain \`converge-ledger\`, the \`reason\`, and where they apply the metadata \`field\`, \`value\`, \`limit\`, \`remedy\` and \`sequence\` |
-| \`google.rpc.BadRequest\` | the invalid fields |
-| \`google.rpc.RetryInfo\` | how long to wait, if a retry can help |
-
-A request that matches no method is answered in the caller's protocol: JSON for Connect, status headers for gRPC and gRPC-Web, [problem details](../guide/http.md#errors) below \`/v1/\`, and text for everything else.
-The command line has [some reasons of its own](cli-output.md#errors), and so has [verification](cli-proofs.md#failures). The clients add these:
-
-| reason | client | meaning | what to do |
-| --- | --- | --- | --- |
-| \`UNREACHABLE\` | both | no ledger answered; an append may or may not be stored | check the address, and retry with the same idempotency key |
-| \`NO_SERVER\` | Python | \`Ledger.local()\` has found no executable | [install](../guide/python.md#install) the extra \`server\` |
-| \`ERASURE_PENDING\` | Python | a node has not confirmed an adapter's erasure | see [While a node is down](../operations/adapters.md#while-a-node-is-down) |
-| \`SEARCH_INCOMPLETE\` | Python | a search of LangGraph's store or ADK's memory would miss items, because the search index is incomplete | try again later, or check the server's \`--index\` |
+- \`UNREACHABLE\`: no ledger answered, so an append may or may not be stored. Check the address, and retry with the same idempotency key.
+- \`NO_SERVER\`: Python's \`Ledger.local()\` has found no executable. [Install](../guide/install.md#python) the extra \`server\`.
+- \`ERASURE_PENDING\`: [a node has not confirmed](../guide/adapters.md#while-a-node-is-down) the erasure of an adapter in Python.
+- \`SEARCH_INCOMPLETE\`: in Python, a search of LangGraph's store or ADK's memory would miss items. Try again later, or check the server's \`--index\`.
 
 ## Reasons
 
-The reasons are listed by their code. The \`remedy\` of an error may be more specific than the one given here.
+The reasons are listed by their code. Where no advice is given, follow the error's \`remedy\`.
 
-- In these names, HOME means the leader of a context, and HOLDERS means its replicas.
-- \`PEER_…\` reasons arise between nodes, which usually retry automatically. They rarely reach a client.
-- "At startup" marks the reasons in the log of a server that cannot start.
-- "Verification" marks the reasons of a client or command that checks evidence.`;
+In these names, HOME means the leader of a context, and HOLDERS means its replicas. \`PEER_…\` reasons arise between nodes, which usually retry automatically. "At startup" marks the reasons of a server that cannot start, and "verification" those of a client that checks evidence.`;
 
 /** Returns the text of the page. Throws if the server raises a reason that has no text, or a text has no reason. */
 export async function errorsPage(): Promise<string> {
   requireTexts(await raisedReasons());
   const codes = (Object.keys(codeNumbers) as ErrorCode[]).toSorted();
-  const sections = codes.map(
-    (name) => `### ${name}\n\n${table(["reason", "meaning", "what to do"], rowsOf(name))}`,
-  );
+  const sections = codes.map((name) => `### ${name}\n\n${itemsOf(name).join("\n")}`);
   return [introduction, ...sections].join("\n\n");
 }
 
-function rowsOf(errorCode: ErrorCode): string[][] {
+function itemsOf(errorCode: ErrorCode): string[] {
   const texts: Record<string, string | readonly string[]> = {
     ...reasonTexts[errorCode],
     ...otherReasonTexts[errorCode],
   };
   return Object.entries(texts)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([reason, text]) => [
-      code(reason),
-      ...(typeof text === "string" ? [text, remedyOf(reason as Reason)] : text),
-    ]);
+    .map(([reason, text]) => {
+      const [meaning, advice] = [text].flat();
+      return `- ${code(reason)}: ${meaning}.${advice === undefined ? "" : ` ${sentence(advice)}`}`;
+    });
 }
 
-function remedyOf(reason: Reason): string {
-  return literal(refused(reason, "").facts.remedy ?? "");
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** The types cover the reasons of core/reasons.ts. This covers the others. */

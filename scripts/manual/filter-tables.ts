@@ -4,10 +4,10 @@
  * @module
  */
 
-import { type FilterTable, filtersOf, type Interface } from "../../src/core/filters/filter.ts";
+import { type Filter, type FilterTable, filtersOf, type Interface } from "../../src/core/filters/filter.ts";
 import { code, literal, table } from "./markdown.ts";
 
-const headings: Readonly<Record<Interface, string>> = {
+const interfaceNames: Readonly<Record<Interface, string>> = {
   command: "command",
   http: "HTTP",
   mcp: "MCP",
@@ -16,18 +16,16 @@ const headings: Readonly<Record<Interface, string>> = {
 };
 
 export function filterTable(filters: FilterTable): string {
-  const interfaces = Object.keys(headings) as Interface[];
-  const rows = Object.entries(filters).map(([key, { help }]) => [
-    ...interfaces.map((where) => spellingOf(filters, key, where)),
-    literal(help),
-  ]);
-  return table([...Object.values(headings), "meaning"], rows);
+  const overHttp = new Map(filtersOf(filters, "http").map(({ key, name }) => [key, name]));
+  const rows = Object.entries(filters).map(([key, filter]) => {
+    const name = code(key.replaceAll(/[A-Z]/g, "_$&").toLowerCase());
+    const words = filter.http?.words;
+    const names = words ? `${name}; over HTTP ${code(`${overHttp.get(key)}=${words[1]}`)}` : name;
+    return [names, literal(filter.help), interfacesOf(filter)];
+  });
+  return table(["filter", "meaning", "only in"], rows);
 }
 
-function spellingOf(filters: FilterTable, key: string, where: Interface): string {
-  const filter = filtersOf(filters, where).find((each) => each.key === key);
-  if (filter === undefined) return "";
-  const { name, command, http } = filter;
-  if (where === "command") return code(command?.isArgument ? name.toUpperCase() : `--${name}`);
-  return code(where === "http" && http?.words ? `${name}=${http.words[1]}` : name);
+function interfacesOf({ only = [] }: Filter): string {
+  return only.map((where) => interfaceNames[where]).join(", ");
 }

@@ -5,9 +5,9 @@
  */
 
 import { loadRecording, recordingFiles } from "../../test/recordings/recordings.ts";
-import { type Facts, toldFacts, type Truth } from "../../test/recordings/truth.ts";
+import type { Facts, Truth } from "../../test/recordings/truth.ts";
 import { sendersTable } from "./listed-senders.ts";
-import { code, literal, table } from "./markdown.ts";
+import { code, table } from "./markdown.ts";
 
 const factLabels: Readonly<Record<keyof Facts, string>> = {
   questions: "messages",
@@ -15,59 +15,51 @@ const factLabels: Readonly<Record<keyof Facts, string>> = {
   user: "user",
   modelCalls: "calls",
   toolCalls: "tools",
-  toolFailures: "failures",
+  toolFailures: "tool failures",
   failures: "failures",
   tokens: "tokens",
   cached: "cache reads",
   cacheWritten: "cache writes",
-  reasoning: "reasoning",
+  reasoning: "reasoning tokens",
 };
 
 export function libraryTables(): Record<string, string> {
-  const recordings = recordingFiles().flatMap((file) => {
-    const { context, truth } = loadRecording(file).head;
-    return truth === undefined ? [] : { truth, isTraced: context.startsWith("otel/") };
-  });
-  const truths = recordings
-    .map(({ truth, isTraced }) => (isTraced ? { ...truth, library: `${truth.library} (traces)` } : truth))
-    .toSorted((one, other) => one.library.localeCompare(other.library, "en"));
-  // Releases of one library differ in what they yield and lack.
-  const byRelease = Map.groupBy(truths, ({ library, versions }) => JSON.stringify([library, versions]));
-  const rows = Array.from(byRelease.values(), cellsOf);
+  const recordings = recordingFiles()
+    .flatMap((file) => {
+      const { context, truth } = loadRecording(file).head;
+      return truth === undefined ? [] : { truth, isTraced: context.startsWith("otel/") };
+    })
+    .toSorted((one, other) => one.truth.library.localeCompare(other.truth.library, "en"));
+  const traced = recordings.flatMap(({ truth, isTraced }) => (isTraced ? truth : []));
+  const stored = recordings.flatMap(({ truth, isTraced }) => (isTraced ? [] : truth));
   return {
-    senders: sendersTable(recordings.flatMap(({ truth, isTraced }) => (isTraced ? truth.library : []))),
-    libraries: table(["library", "versions", "recorded with", "yields", "lacks"], rows),
+    senders: sendersTable(traced.map(({ library }) => library)),
+    traces: libraryTable(traced),
+    stores: libraryTable(stored),
   };
 }
 
-/** A run without failures or cached tokens does not show that they are read. */
-function hasOccurred(fact: Facts[keyof Facts]): boolean {
-  return [fact].flat().some(Boolean);
+function libraryTable(truths: readonly Truth[]): string {
+  const setups = Map.groupBy(truths, ({ library }) => library);
+  const rows = Array.from(setups, ([setup, runs]) => [setup, newestVersionsOf(runs), gapsOf(runs)]);
+  return table(["set-up", "newest tested versions", "incomplete"], rows);
 }
 
-function cellsOf(truths: readonly Truth[]): string[] {
-  const versions = truths
-    .flatMap((truth) => Object.entries(truth.versions))
-    .map(([name, version]) => `${code(name)} ${version}`);
-  const shapes = truths.flatMap((truth) => truth.shapes);
-  const runs = truths.map((truth) => toldFacts(truth, truth.untold));
-  const labels = Object.entries(factLabels)
-    .filter(([name]) => runs.some((facts) => hasOccurred(facts[name as keyof Facts])))
-    .map(([, label]) => label);
-  const names = truths.map(({ library }) => library);
-  return [
-    listOf(names),
-    listOf(versions),
-    listOf(shapes),
-    listOf(labels),
-    literal(listOf(truths.flatMap(gapsOf), " ")),
-  ];
+function newestVersionsOf(truths: readonly Truth[]): string {
+  const versions = truths.flatMap((truth) => Object.entries(truth.versions));
+  const packages = Map.groupBy(versions, ([name]) => name);
+  return Array.from(packages, ([name, tested]) => {
+    const [newest = ""] = tested
+      .map(([, version]) => version)
+      .toSorted((one, other) => other.localeCompare(one, "en", { numeric: true }));
+    return `${code(name)} ${newest}`;
+  }).join(", ");
 }
 
-function gapsOf({ untold = {}, modelCalls }: Truth): string[] {
-  return [...Object.values(untold), ...modelCalls.flatMap((call) => call.untold ?? [])];
-}
-
-function listOf(items: readonly string[], separator = ", "): string {
-  return [...new Set(items)].join(separator);
+function gapsOf(truths: readonly Truth[]): string {
+  const labels = truths.flatMap(({ untold = {}, modelCalls }) => [
+    ...Object.keys(untold).map((name) => factLabels[name as keyof Facts]),
+    ...(modelCalls.some((call) => call.untold !== undefined) ? [factLabels.modelCalls] : []),
+  ]);
+  return [...new Set(labels)].join(", ");
 }

@@ -5,7 +5,6 @@
  */
 
 import { limits } from "../../src/core/limits.ts";
-import { size } from "./amounts.ts";
 import { code, generatedNotice, literal, table } from "./markdown.ts";
 import { sampleScrape } from "./sample-scrape.ts";
 
@@ -13,7 +12,7 @@ const introduction = `${generatedNotice("src and scripts/manual/metrics-page.ts"
 
 # Metrics
 
-This page lists every metric of \`GET /metrics\`. [Monitoring](../operations/monitoring.md) explains how to collect them, and has alerts. Clients cannot choose label values, except the names of consumers.`;
+These are the metrics of \`GET /metrics\`, with their labels in braces. [Monitoring](../operations/monitoring.md) explains how to collect them.`;
 
 interface Section {
   readonly heading: string;
@@ -26,14 +25,12 @@ const sections: readonly Section[] = [
   {
     heading: "Calls",
     names: /^(?:operation|answers|read_cache|large_grpc|connections|access|senders|watch|consumer)/,
-    text: `- \`operation\` is the method name, such as \`Append\`, \`Get\` or \`Watch\`. \`Discovery/Join\` and \`Discovery/Members\` include their service, because other methods have the same names.
-- \`protocol\` is \`grpc\`, \`grpc-web\`, \`connect\`, \`sse\` or \`http\` (plain HTTP).
-- \`code\` is \`OK\`, the name of a gRPC status code, or \`UNKNOWN\`.`,
+    text: "`operation` is the method, `protocol` is `grpc`, `grpc-web`, `connect`, `sse` or `http`, and `code` is a gRPC status.",
   },
   {
     heading: "Storage",
     names: /^(?:contexts$|entries$|bytes$|commit|fsync|queue|wal|erased|retention|merkle|scrub|backup)/,
-    text: "The stored contexts, entries and bytes are absent while the store does not answer.",
+    text: "Servers on one database each report the contexts, entries and bytes of the whole ledger.",
   },
   {
     heading: "Search",
@@ -43,83 +40,40 @@ const sections: readonly Section[] = [
   {
     heading: "Tenant limits",
     names: /^limit/,
-    text: "These describe the [limits for tenants](../operations/limits.md).",
   },
   {
     heading: "Witnesses",
     names: /^(?:signing|cosigned|witness|stamped)/,
-    text: "The metrics of [witnesses](../guide/witnesses.md) exist only with `--witness-policy`, unless a row names another setting.",
+    text: "These exist only with the settings for witnesses or timestamps.",
   },
   { heading: "Process", names: /^(?:build|check|child|event_loop|process)/ },
   {
     heading: "PostgreSQL",
     names: /^postgres/,
-    text: "These exist only with `--store`. [What to monitor](../operations/postgres.md#what-to-monitor) says which values to investigate.",
+    text: "These exist only with `--store`.",
   },
   {
     heading: "Gossip and peers",
     names: /^(?:members$|gossip|peer)/,
-    text: "These and the replication metrics exist only in a cluster. `direction` is `in` or `out`; an `in` connection or call is one that another node started.",
+    text: "These and the replication metrics exist only in a cluster. `direction` is `in` or `out`.",
   },
   {
     heading: "Replication",
     names: /^(?:led|entries_awaiting|takeovers|anti_entropy|repair|forks|archives|members_placed|holder)/,
-    text: "These start again at 0 when the part `replication` restarts.",
   },
 ];
 
 /** What the page adds to a help text. `VALUES` stands for the values of the metric's label in the scrape. */
 const notes: Readonly<Record<string, string>> = {
-  operation_duration_seconds: "A stream counts once.",
-  connections_cut_total: "[Reasons](api-limits.md#slow-and-lost-clients): VALUES.",
-  senders_refused_total: "See [Refused senders](../operations/security.md#refused-senders).",
-  access_refused_total: "See [Security](../operations/security.md).",
-  watched_contexts: "A watch of many counts only those it is reading.",
-  consumers: "See [Consumers](../guide/consumers.md).",
-  consumer_lag_entries: `At most ${limits.consumerSeriesMax} consumers are shown.`,
-  commit_entries: "The sum is all committed entries.",
-  wal_bytes: `It exceeds ${size(limits.walBytesMax)} while another program reads \`ledger.db\`.`,
-  merkle_core_nodes_total:
-    "The thread is `writer` (ledger file) or `main` (proofs, log of logs, PostgreSQL).",
-  scrub_entries_total: "See the [scrub](../operations/troubleshooting.md#damage).",
-  scrub_damaged: "A context counts if its damage is outside its entries.",
-  scrub_last_pass_age_seconds: "Absent before the first pass.",
-  backup_taken_timestamp_seconds:
-    "Absent before the first [verification](../operations/backup.md#verify-a-backup).",
-  retention_overdue_seconds: "See [Overdue retention](../operations/monitoring.md#overdue-retention).",
-  catalog_lag: "See [The catalog](../operations/catalog.md).",
-  search_index_lag_entries: "See [The search index](../operations/search-index.md#the-search-index).",
-  embedding_index_lag_entries: "See [Embeddings](../operations/search-index.md#embeddings).",
-  embedding_index_entries: "These are the entries with an embedding.",
+  connections_cut_total: "Reasons: VALUES.",
+  consumer_lag_entries: `At most ${limits.consumerSeriesMax} are shown.`,
+  limit_warnings: "`state` is `near` or `reached`; `of` is `prefix` or `token`.",
   embedding_requests_total: "Outcomes: VALUES.",
-  limit_warnings: "See [Warnings](../operations/limits.md#warnings); `of` is `prefix` or `token`.",
-  limit_used: "It is as of the previous scrape or later.",
-  cosigned_timestamp_seconds: "It is 0 if there is none.",
-  stamped_timestamp_seconds: "With `--timestamp-url`.",
-  cosigned_contexts_total: "With `--witness-contexts`.",
-  cosigned_contexts_backlog: "With `--witness-contexts`.",
-  witness_answers_total: "With `--witness-logs`.",
-  check_status: "See [Health](../operations/running.md#health).",
-  child_restarts_total: "See [Supervision](../operations/troubleshooting.md#supervision).",
+  gossip_probes_total: "Outcomes: VALUES.",
+  embedding_index_entries: "These have an embedding.",
   event_loop_delay_p99_seconds: "This is the 99th percentile.",
-  process_open_fds: "Absent if the system does not report them.",
-  members: "They are counted as this node sees them: VALUES.",
-  gossip_health_score: "Absent while it does not gossip.",
-  gossip_refused_total:
-    "Counts packets, streams and messages. Reasons: VALUES. `plain` means unencrypted although this node has keys.",
-  gossip_errors_total: "Transports: VALUES.",
-  gossip_probes_total: "Outcomes: VALUES. An indirect answer comes through another member or TCP.",
-  gossip_deaths_total: "Clean stops count too.",
-  peer_handshakes_refused_total: "Failures on either side count.",
-  peer_connections_cut_total: "The reason is `silence`, or a protocol `violation`.",
-  peer_bytes_total: "Handshakes are excluded too.",
-  led_contexts_short: "They refuse appends.",
-  takeovers_total: "New contexts count too.",
-  anti_entropy_comparisons_total: "Each covers all contexts.",
-  repairs_total: "A repair covers an `entry`, a `tree-node`, or a whole `copy`.",
-  members_placed:
-    "See [When a new context can begin](../operations/cluster.md#when-a-new-context-can-begin).",
-  holder_changes_total: "This node has `added` or `removed` one as leader, or `dropped` its own.",
+  members: "States: VALUES.",
+  gossip_refused_total: "Reasons: VALUES.",
 };
 
 interface Metric {
@@ -140,7 +94,7 @@ export async function metricsPage(): Promise<string> {
   const parts = sections.flatMap((section) => [
     `## ${section.heading}`,
     ...(section.text === undefined ? [] : [section.text]),
-    table(["metric", "type", "labels", "meaning"], (bySection.get(section) ?? []).map(row)),
+    table(["metric", "type", "meaning"], (bySection.get(section) ?? []).map(row)),
   ]);
   return [introduction, ...parts].join("\n\n");
 }
@@ -169,5 +123,6 @@ function row({ name, shortName, type, help, labels }: Metric): string[] {
   const listed = (texts: readonly string[]): string => [...new Set(texts)].map(code).join(", ");
   const note = notes[shortName]?.replace("VALUES", listed(labels.map(([, value]) => value)));
   const meaning = note === undefined ? literal(help) : `${literal(help)} ${note}`;
-  return [code(name), type, listed(labels.map(([label]) => label)), meaning];
+  const names = [...new Set(labels.map(([label]) => label))].join(",");
+  return [code(names === "" ? name : `${name}{${names}}`), type, meaning];
 }

@@ -9,23 +9,17 @@ import { fullBytes, type MemoryShares, sharesOf } from "../../src/core/memory-sh
 import { count, MiB, size } from "./amounts.ts";
 import { table } from "./markdown.ts";
 
-const sharedPools = `| pool | the largest caller is | reason |
-| --- | --- | --- |
-| watches and followers (${count(limits.watchersMax)}), and contexts of all WatchContexts | refused or cancelled | TOO_MANY_WATCHERS |
-| calls waiting for witnesses to cosign a context (${limits.cosigningsWaitingMax}) | refused or cancelled | COSIGNINGS_TOO_MANY |
-| streams of group members | refused or cancelled | GROUP_STREAMS_TOO_MANY |
-| MCP requests, including waiting ones | refused, or cancelled unless appending | OVERLOADED |
-| large responses | refused or cancelled | OVERLOADED, ANSWER_NOT_TAKEN |
-| searches and [activity counts](../reference/http.md#overview) (${limits.searchesMax}); callers take turns, ${limits.searchesRunningMax} at once | refused or cancelled | OVERLOADED |
-| lists of consumers, and reads of one (${count(limits.consumerReadsWaitingMax)} each); callers take turns, ${limits.consumerReadsRunningMax} at once | refused or cancelled | OVERLOADED |
-| walks along [causes](../guide/causes.md) or effects | refused or cancelled | OVERLOADED |
-| dumps, counts and reads of conversations; stalled dumps are cancelled first | refused or cancelled | OVERLOADED, ANSWER_NOT_TAKEN |
-| loads of version 1 and 2 snapshots | refused, or cancelled during the upload | OVERLOADED |
-| watches (${count(limits.peerStreamsMax)}) and Gets (${count(limits.peerCallsMax)}) forwarded to one other node | refused or cancelled | PEER_BUSY, TOO_MANY_WATCHERS |
-| partly received requests, and OpenTelemetry requests | refused | OVERLOADED |
-| appends waiting for their causes, and those causes (${size(limits.lookUpBytesMax)} each) | refused | OVERLOADED |
-| appends waiting for the disk or for other nodes | refused | OVERLOADED |
-| broadcasts waiting for PostgreSQL, and calls for seed trees | refused | OVERLOADED |`;
+const sharedPools = `| pool | reason |
+| --- | --- |
+| watches and followers (${count(limits.watchersMax)}), and their contexts | TOO_MANY_WATCHERS |
+| calls waiting for witnesses (${limits.cosigningsWaitingMax}) | COSIGNINGS_TOO_MANY |
+| streams of group members | GROUP_STREAMS_TOO_MANY |
+| watches (${count(limits.peerStreamsMax)}) and Gets (${count(limits.peerCallsMax)}) forwarded to one node | PEER_BUSY, TOO_MANY_WATCHERS |
+| large responses; dumps, counts and reads of conversations | OVERLOADED, ANSWER_NOT_TAKEN |
+| searches and activity counts (${limits.searchesMax}, ${limits.searchesRunningMax} at once) | OVERLOADED |
+| lists and reads of consumers (${count(limits.consumerReadsWaitingMax)} each, ${limits.consumerReadsRunningMax} at once) | OVERLOADED |
+| appends waiting for causes, and those causes (${size(limits.lookUpBytesMax)} each) | OVERLOADED |
+| other waiting appends and broadcasts; partly received, OpenTelemetry and MCP requests; walks along causes; seed trees; loads of version 1 and 2 snapshots | OVERLOADED |`;
 
 const mebibytes = (bytes: number): string => `${Math.round(bytes / MiB)} MiB`;
 const amount = (value: number): string => (Number.isFinite(value) ? count(value) : "no limit");
@@ -37,11 +31,15 @@ const scaledPools: Readonly<Record<string, (shares: MemoryShares) => string>> = 
   "dumps and counts": (shares) => mebibytes(shares.scansBytes),
   "watches and followers": (shares) => amount(shares.watchers),
   "connections to the gRPC port": (shares) => amount(shares.grpcConnections),
-  "the newest entries of contexts that are read": (shares) => mebibytes(shares.readCacheBytes),
-  "sums of earlier usage reports": (shares) => mebibytes(shares.usagePartsBytes),
-  "messages of the chats that searches have read": (shares) => mebibytes(shares.searchedTextsBytes),
-  "caches of SQLite's writer and of the word index": (shares) =>
-    mebibytes(shares.writerCacheBytes + shares.segmentCacheBytes),
+  caches: (shares) =>
+    mebibytes(
+      shares.readCacheBytes +
+        shares.usagePartsBytes +
+        shares.searchedTextsBytes +
+        shares.writerCacheBytes +
+        shares.segmentCacheBytes +
+        shares.recentTextsBytes,
+    ),
 };
 
 export function poolTables(): Record<string, string> {

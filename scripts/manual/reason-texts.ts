@@ -9,7 +9,7 @@ import type { reasons } from "../../src/core/reasons.ts";
 
 type WithRemedy = readonly [meaning: string, remedy: string];
 
-/** A meaning alone is shown with the remedy of core/reasons.ts, so it is enough only if that file has one. */
+/** A meaning alone is enough only if core/reasons.ts gives the error a remedy. */
 type TextOf<Remedy> = Remedy extends string | readonly [string, number] ? string | WithRemedy : WithRemedy;
 
 type Table = typeof reasons;
@@ -192,7 +192,7 @@ export const reasonTexts: {
     CHAIN_INCOMPLETE: "verification: the evidence of a chain leaves causes unproven",
     CHECKPOINTS_MISMATCH: [
       "verification: two checkpoints and their proof do not fit together",
-      "see [Failures](cli-proofs.md#failures)",
+      "see [Failures](proofs.md#failures)",
     ],
     CONSUMER_DIFFERS: "the consumer exists with another prefix or key",
     CONTEXT_NOT_COSIGNED: "verification: witnesses have not cosigned the context itself",
@@ -206,7 +206,7 @@ export const reasonTexts: {
     ERASURE_RECORDS_STAY: "the entry is an erasure record, and those are never erased",
     EVIDENCE_MISMATCH: [
       "verification: the part of the evidence in `field` does not match the rest",
-      "see [Failures](cli-proofs.md#failures)",
+      "see [Failures](proofs.md#failures)",
     ],
     GOSSIP_ADVERTISE_MISSING: "at startup: the node gossips on all addresses, and none of them is private",
     GOSSIP_KEY_NOT_EVERYWHERE: "some members lack the gossip key that is to be used",
@@ -220,11 +220,11 @@ export const reasonTexts: {
     MEMBER_NOT_DEAD: "the member to forget is not dead",
     NEW_GENERATION_FAILED: [
       "the generation of `keygen --restored` could not begin; nothing is signed",
-      "see [`[!]new-generation`](../operations/running.md#degraded)",
+      "see [`[!]new-generation`](../operations/running.md#health)",
     ],
     NODE_KEYS_TOO_MANY: "the node has `limit` signing keys already",
     NOT_COSIGNED_YET:
-      "no checkpoint that [witnesses](../guide/witnesses.md) have cosigned covers the entry yet",
+      "no checkpoint that [witnesses](../operations/witnesses.md) have cosigned covers the entry yet",
     ORIGIN_NOT_ALLOWED: "a web page of another origin tried to append over plain HTTP",
     QUORUM_NOT_MET: [
       "too few witnesses have cosigned",
@@ -237,7 +237,7 @@ export const reasonTexts: {
     ],
     SUBJECT_AMBIGUOUS: [
       "the user's id is in several applications, or unrelated users have the conversation's id; nothing was erased or copied",
-      "[choose one person, or all](erasure-calls.md#several-people)",
+      "[choose one person, or all](erasure.md#several-people)",
     ],
     SNAPSHOT_ERASES: "the snapshot would erase entries of the context, and the caller may not erase them",
     TICKET_NEEDS_TOKEN: "the caller's credential cannot sign a ticket, or does not fit in a cookie",

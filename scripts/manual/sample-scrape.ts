@@ -65,7 +65,10 @@ function featureLines(): string {
     retentionLines([["erasing", 0]]),
     indexLines("search", index),
     indexLines("embedding", index),
-    catalogLines({ state: "current", lag: 0, percent: 100 }),
+    catalogLines(
+      { state: "current", lag: 0, percent: 100 },
+      { read: 0, taken: 0, fromStart: { unknown: 0, changed: 0, irregular: 0, size: 0 } },
+    ),
     endpointLines({ requests: { ok: 1, failed: 0 } }, { refusedEntries: 0 }),
     cosigningLines({ size: 0, seconds: 0, isStopped: false, outcomes: [["witness", "away"]] }),
     stampLines(0),

@@ -17,12 +17,12 @@ export function settingsTables(): Record<string, string> {
 function settingsTable(scope: Scope): string {
   const { flag, placeholder, description } = configFileField;
   const rows = fields.filter((field) => field.scope === scope).map(row);
-  return table(["flag", "default", "meaning"], [...rows, [code(`${flag} ${placeholder}`), "", description]]);
+  return table(["flag", "meaning"], [...rows, [code(`${flag} ${placeholder}`), description]]);
 }
 
 /** The placeholder of the flag, or the page's list of values, says as much as these. */
 const obviousValues =
-  /^(?:a file|a directory|any text|true or false|a URL with http or https|HOST:PORT with .*)$/;
+  /^(?:a file|a directory|any text|true or false|a URL with http or https|HOST:PORT with .*|HOST or HOST:PORT.*|the name of an HTTP header|a postgres:.*|a target and its limits|lan, wan, local)$/;
 
 function row({ flag, kind, default: initial, description }: Field): string[] {
   const text = initial === undefined ? "" : kind.toText(initial);
@@ -30,8 +30,7 @@ function row({ flag, kind, default: initial, description }: Field): string[] {
   const unit = kind.unit === undefined ? "" : ` ${kind.unit}`;
   const accepts = obviousValues.test(kind.accepts) ? "" : ` (${kind.accepts}${unit})`;
   return [
-    `${code(flag + value)}${kind.isList ? ", repeatable" : ""}`,
-    text === "" ? "" : code(text),
-    literal(description + accepts),
+    code(`${flag}${value}${kind.isList ? "..." : ""}`),
+    `${literal(description + accepts)}${text === "" ? "" : `; default ${code(text)}`}`,
   ];
 }

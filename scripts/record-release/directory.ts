@@ -4,12 +4,15 @@
  * @module
  */
 
-import { cpSync, mkdirSync, statSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+import { valuesInFile } from "../../test/store/value-counts.ts";
 import type { Target } from "./calls.ts";
 import { contexts } from "./content.ts";
 import { recordEvidence } from "./evidence.ts";
 import { recordLedger } from "./ledger.ts";
 import type { Release } from "./release.ts";
+import { requireShared } from "./shared-values.ts";
 
 export async function recordDirectory(release: Release, folder: string): Promise<void> {
   const data = `${folder}/stopped`;
@@ -41,4 +44,17 @@ export async function recordDirectory(release: Release, folder: string): Promise
       await recordEvidence(release, server, `${folder}/evidence`);
     },
   });
+  requireShared(release, "The data directory", () => hasValues(data));
+  requireShared(release, "The backup", () =>
+    [...new Bun.Glob("*.manifest").scanSync({ cwd: `${folder}/backup`, absolute: true })].some((path) =>
+      readFileSync(path, "utf8").startsWith("converge-ledger-backup 2 "),
+    ),
+  );
+}
+
+/** Reads a copy, because SQLite would leave files of its own in the recording. */
+function hasValues(data: string): boolean {
+  using copy = temporaryDirectory();
+  cpSync(data, copy.path, { recursive: true });
+  return valuesInFile(`${copy.path}/ledger.db`).values > 0;
 }

@@ -18,19 +18,23 @@ import { fillLongLoad } from "./long-load.ts";
 import { askAll } from "./questions.ts";
 import { type LedgerAnswers, writeJson } from "./recording.ts";
 import { type Release, stop } from "./release.ts";
+import { fillSharedValues, firstSharingRelease } from "./shared-values.ts";
 
 export interface LedgerRecording {
   /** Gets `answers.json`, the inputs of commands, and checkpoints with their keys. */
   readonly folder: string;
   readonly data: string;
   readonly storeFlags?: readonly string[];
+  /** The oldest release that must open the ledger, if that is not the one that writes it. */
+  readonly oldestReader?: Release;
   readonly afterFirstEntries?: (server: Target) => Promise<void>;
   readonly afterKill?: () => void;
   readonly beforeLastStop?: (server: Target) => Promise<void>;
 }
 
 export async function recordLedger(release: Release, recording: LedgerRecording): Promise<void> {
-  const { folder, data, storeFlags = [] } = recording;
+  const { folder, data, storeFlags = [], oldestReader = release } = recording;
+  const sharesValues = oldestReader.isAtLeast(firstSharingRelease);
   const [hasTokens, hasIndexes] = [release.isAtLeast("0.2.0"), release.isAtLeast("0.3.0")];
   using endpoint = startMockEndpoint();
   const flags = hasTokens ? ["--auth", "always"] : [];
@@ -50,6 +54,7 @@ export async function recordLedger(release: Release, recording: LedgerRecording)
     if (release.isAtLeast("0.5.0")) await fillConversations(release, target);
     if (release.isAtLeast("0.6.0")) await fillLabelledChat(release, target);
     if (release.isAtLeast("0.7.0")) await fillLongLoad(release, target);
+    if (sharesValues) await fillSharedValues(release, target);
     if (hasTokens) tokens = await issueTokens(release, target);
     await saveCheckpoints(release, target, folder);
     await stop(server);
@@ -69,7 +74,7 @@ export async function recordLedger(release: Release, recording: LedgerRecording)
   if (hasIndexes) await untilIndexed(target);
   const commands = repeatableCommands(release);
   for (const command of commands) await release.runIn(folder, command, target);
-  const exchanges = await askAll(release, target, tokens, broughtToken);
+  const exchanges = await askAll(release, target, tokens, broughtToken, sharesValues);
   await writeJson(`${folder}/answers.json`, {
     flags,
     adminToken: target.token,

@@ -9,6 +9,7 @@ import { postgresPrograms, startPostgres } from "../../test/support/postgres-ser
 import { outputOf } from "../steps/run.ts";
 import { recordLedger } from "./ledger.ts";
 import type { Release } from "./release.ts";
+import { requireShared } from "./shared-values.ts";
 
 export async function recordPostgres(release: Release, folder: string, scratch: string): Promise<void> {
   if (postgresPrograms === undefined) throw new Error("PostgreSQL is missing; run: npm run setup:peers");
@@ -19,6 +20,7 @@ export async function recordPostgres(release: Release, folder: string, scratch: 
   await recordLedger(release, { folder, data, storeFlags: ["--store", url, "--key-file", keyFile] });
   cpSync(keyFile, `${folder}/node.key`);
   const dump = await outputOf([`${postgresPrograms}/pg_dump`, "--no-owner", "--no-privileges", url]);
+  requireShared(release, "The database", () => /^COPY ledger\.shared_value .*\n\\\\x/m.test(dump));
   // Older versions of PostgreSQL refuse these lines.
   await Bun.write(
     `${folder}/dump.sql`,

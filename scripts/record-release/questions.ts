@@ -25,6 +25,7 @@ import { labelledChatQuestions } from "./labelled-chats.ts";
 import { longLoadReads } from "./long-load.ts";
 import type { LedgerAnswers } from "./recording.ts";
 import type { Release } from "./release.ts";
+import { sharedValueReads } from "./shared-values.ts";
 
 type Exchanges = LedgerAnswers["exchanges"];
 
@@ -46,6 +47,7 @@ export async function askAll(
   server: Target,
   tokens: Tokens | undefined,
   broughtToken: string | undefined,
+  hasSharedValues: boolean,
 ): Promise<Exchanges> {
   const ask = async (calls: readonly Call[], status = 200): Promise<Exchange[]> => {
     const exchanges: Exchange[] = [];
@@ -83,6 +85,7 @@ export async function askAll(
     }),
     ...(release.isAtLeast("0.6.0") && { "labelled chats": await ask(labelledChatQuestions) }),
     ...(release.isAtLeast("0.7.0") && { "a long load": await ask(longLoadReads) }),
+    ...(hasSharedValues && { "shared values": await ask(sharedValueReads) }),
     ...(broughtToken !== undefined && { "a brought token": await ask([adminCallWith(broughtToken)]) }),
   };
 }

@@ -29,6 +29,7 @@ export const topics = [
   "labelled chats",
   "a long load",
   "a brought token",
+  "shared values",
 ] as const;
 export type Topic = (typeof topics)[number];
 

@@ -59,6 +59,8 @@ const releaseFiles = [
   "e2e/{leave,minority-dead}",
   // This repeats console/labels and console/chat-input on the demo's data.
   "console/bad-release",
+  // This repeats the main path of each screen in another browser.
+  "console/firefox",
   // This repeats the deletions at once of conversations/servers/erase-call, with less memory and beside running chats.
   "conversations/servers/erase-crowd",
   // This repeats adapters/ai-sdk/chat-routes/cut-list with the library itself, in a browser.

@@ -30,6 +30,7 @@ export async function standInsFor(tree: string): Promise<Map<string, string>> {
     ...(await packageModules(tree)).map(
       (name) => [`src/${name}.ts`, `export * from ${JSON.stringify(`${tree}/lib/${name}.js`)};`] as const,
     ),
+    ["src/client/ledger-client.ts", clientModule(tree)],
     // The npm package's launcher starts this file.
     ["src/main.ts", `import ${own("src/main.ts")};`],
     // Tests run commands and servers in their own process through these.
@@ -69,6 +70,17 @@ async function packageModules(tree: string): Promise<string[]> {
       modules.push(name);
   }
   return modules;
+}
+
+/**
+ * Many tests take their client from this inner module, in which one export has another name in this checkout. Those of backups give it
+ * a server's process as its options, whose other fields the client refuses.
+ */
+function clientModule(tree: string): string {
+  const from = JSON.stringify(`${tree}/lib/client/ledger-client.js`);
+  return `import { createLedgerClient as create } from ${from};
+export { uncheckedClient as clientWithRotation } from ${from};
+export const createLedgerClient = (options) => create(options?.pid === undefined ? options : { url: options.url });`;
 }
 
 /** The release's tests of access wait for the first token in the server's output. It is only in the data directory. */

@@ -12,6 +12,8 @@ export const differencesFile = "test/released/allowed-differences.json";
 /** A test of the last release that fails on purpose. */
 export interface Difference extends TestName {
   readonly reason: string;
+  /** The test pins one outcome of a race, so it may also pass. */
+  readonly varies?: true;
 }
 
 export interface Verdict {
@@ -43,7 +45,9 @@ export function verdictOf(results: readonly TestResult[], differences: readonly 
   );
   // A skipped test does not tell whether its difference remains.
   for (const test of skipped) use(test);
-  return { passed, skipped, allowed, unlisted, outdated: unused };
+  const mayPass = (difference: Difference): boolean =>
+    difference.varies === true && passed.some((test) => names(difference, test));
+  return { passed, skipped, allowed, unlisted, outdated: unused.filter((each) => !mayPass(each)) };
 }
 
 /** The name of a failed test in Python ends with its cause in brackets, which can have random ids. A difference leaves it out. */

@@ -13,12 +13,24 @@ export interface TracedRun {
   readonly ledgerUrl: string;
   readonly standIn: (request: Request) => Promise<Response>;
   readonly env?: Variables;
+  /** Starts a gateway between OpenAI's SDK and the stand-in. */
+  readonly startGateway?: (place: Place) => Promise<Gateway>;
+}
+
+export interface Place {
+  readonly cwd: string;
+  readonly env: Variables;
+}
+
+export interface Gateway extends AsyncDisposable {
+  /** The base of its API. */
+  readonly url: string;
 }
 
 /** The program inherits no variable and has an empty home, so it finds no key of a real service. */
 export async function runTraced(
   command: readonly string[],
-  { ledgerUrl, standIn, env }: TracedRun,
+  { ledgerUrl, standIn, env, startGateway }: TracedRun,
 ): Promise<void> {
   using model = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: standIn });
   using home = temporaryDirectory();
@@ -49,6 +61,8 @@ export async function runTraced(
     OLLAMA_HOST: origin,
     ...env,
   };
-  const run = Bun.spawn([...command], { cwd: home.path, env: settings, stdout: "ignore", timeout: 400_000 });
+  await using gateway = await startGateway?.({ cwd: home.path, env: settings });
+  const routed = { ...settings, ...(gateway && { OPENAI_BASE_URL: gateway.url }) };
+  const run = Bun.spawn([...command], { cwd: home.path, env: routed, stdout: "ignore", timeout: 400_000 });
   if ((await run.exited) !== 0) throw new Error(`${command.join(" ")} has failed`);
 }

@@ -9,6 +9,9 @@ import type { Truth } from "../../test/recordings/truth.ts";
 import type { ServerProcess } from "../../test/support/server-process.ts";
 import { runChat, tracerSetups } from "../../test/tracers/programs.ts";
 import { standIn as endingsModel } from "./endings/stand-in.ts";
+import { startGateway, versionOf } from "./gateways/programs.ts";
+import { setups as gatewaySetups } from "./gateways/setups.ts";
+import { OverloadedStandIn } from "./gateways/stand-in.ts";
 import { standIn as handlersModel } from "./handlers/stand-in.ts";
 import { pythonWith } from "./python-with.ts";
 import { type Application, installedApplication } from "./refunds/applications.ts";
@@ -28,8 +31,8 @@ interface Run {
 interface Scenario {
   /** The variables of each setup, by its name. */
   readonly setups: Readonly<Record<string, Variables>>;
-  /** Returns the facts for the head of the recording, and the chat's id if it is not the shop's. */
-  readonly run: (run: Run) => Promise<{ chat?: string; truth?: Truth; log?: ModelLog | RunLog }>;
+  /** Returns the facts for the head of the recording, and the chat's id if it is not the shop's: null if it has none. */
+  readonly run: (run: Run) => Promise<{ chat?: string | null; truth?: Truth; log?: ModelLog | RunLog }>;
 }
 
 const folder = import.meta.dir;
@@ -69,6 +72,25 @@ const twins: Scenario = {
     const model = new StandIn();
     await runShop(run, model, "stored");
     return { log: model.log };
+  },
+};
+
+/** The same chat through a gateway, with an alias and fallbacks. */
+const gateways: Scenario = {
+  setups: named(Object.keys(gatewaySetups), (name) => chosen(gatewaySetups, name).env),
+  async run({ name, env, server }) {
+    const { gateway, env: _, isUnnamed, ...described } = chosen(gatewaySetups, name);
+    const model = new OverloadedStandIn();
+    await runTraced([await runtimeOf("openai"), `${folder}/gateways/client.py`, ...name.split("+")], {
+      ledgerUrl: server.url,
+      standIn: (request) => model.respond(request),
+      env,
+      startGateway: (place) => startGateway(gateway, place),
+    });
+    if (isUnnamed) return { chat: null, log: model.log };
+    const versions = { [gateway]: await versionOf(gateway) };
+    const shapes = ["parallel tools", "failure", "alias", "fallback"];
+    return { truth: { ...described, versions, shapes, user: shop.user, ...model.log } };
   },
 };
 
@@ -180,6 +202,7 @@ const orders: Scenario = {
 export const scenarios: Readonly<Record<string, Scenario>> = {
   refunds,
   twins,
+  gateways,
   endings,
   releases,
   handlers,

@@ -20,7 +20,7 @@ import { Page } from "./list/page.ts";
 import { type ListRequest, needsRows, type Question, questionOf, usersOf } from "./list/question.ts";
 import { Ranking } from "./list/ranking.ts";
 import { type ListCall, listCallOf } from "./list/source.ts";
-import { TextFilter } from "./list/text-filter.ts";
+import { TextParts } from "./list/text-parts.ts";
 import { TypedFilter } from "./list/typed-filter.ts";
 import { PageStates } from "./page-states.ts";
 import type { ConversationCall } from "./conversation-call.ts";
@@ -58,7 +58,7 @@ export async function listConversations(
           examined: rows.examined,
           next: { ...question.token, waitToken: rows.waitToken },
         }
-      : await readPage(listCall, question, rows);
+      : await readPages(listCall, question, rows);
   call.reads
     ?.of("ListConversations")
     ?.gives(conversations.map(({ id, user }) => ({ conversation: id, user })));
@@ -97,11 +97,32 @@ function asksForFirstFew(question: Question): boolean {
   return !isFiltered && limit <= quickLimitMax && (order === "updatedAtNs" || order === "id");
 }
 
-async function readPage(call: ListCall, question: Question, { view }: RowSource): Promise<Answer> {
+/** With words, the chats that have them only in instructions follow all others, as a second list in the same order. */
+async function readPages(call: ListCall, question: Question, rows: RowSource): Promise<Answer> {
+  const text = question.words && (await TextParts.open(call, question.words, question.token));
+  const first = await readPage(call, question, rows, text);
+  const { conversations, examined, next: token } = first;
+  const limit = question.limit - conversations.length;
+  const hasEnded = token?.instructions === "begun" && question.token.instructions !== "begun";
+  if (text === undefined || !hasEnded || limit === 0) return first;
+  text.instructions = "begun";
+  const second = await readPage(call, { ...question, limit, token }, rows, text);
+  return {
+    conversations: [...conversations, ...second.conversations],
+    examined: examined + second.examined,
+    next: second.next,
+  };
+}
+
+async function readPage(
+  call: ListCall,
+  question: Question,
+  { view }: RowSource,
+  text: TextParts | undefined,
+): Promise<Answer> {
   const chats = view === undefined ? await liveSource(call, question) : catalogSource(call, view, question);
   const prices = question.order === "cost" ? call.pricer.version : undefined;
   checkPrices(question.token, prices);
-  const text = question.words && (await TextFilter.open(call, question.words));
   const typed = question.typedWords && new TypedFilter(call, question.typedWords);
   const source = text?.narrowed(chats) ?? chats;
   const { after, nowMs, rankingKey = crypto.randomUUID() } = question.token;
@@ -119,10 +140,18 @@ async function readPage(call: ListCall, question: Question, { view }: RowSource)
     ranking.dropSummaries();
     keptRankings.keep(keyAt(page.after), ranking);
   }
-  const next = { after: page.after, nowMs, prices, rankingKey: isKept ? rankingKey : undefined };
+  const instructions = text?.instructions;
+  const next = {
+    after: page.after,
+    nowMs,
+    prices,
+    instructions,
+    rankingKey: isKept ? rankingKey : undefined,
+  };
+  const afterEnd = instructions === "due" ? ({ nowMs, prices, instructions: "begun" } as const) : undefined;
   return {
     conversations: page.conversations,
     examined: page.examined,
-    next: ranking.state === "ended" ? undefined : next,
+    next: ranking.state === "ended" ? afterEnd : next,
   };
 }

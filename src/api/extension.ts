@@ -43,7 +43,7 @@ export interface ServerInside {
 
 /** The changes and entries for a catalog that has more than this node's store. */
 export interface CatalogSource {
-  readonly parts: Pick<CatalogParts, "feed" | "ledger" | "isPaused">;
+  readonly parts: Pick<CatalogParts, "feed" | "ledger" | "others" | "isPaused">;
   /** Takes the catalog that was made of `parts`, before the server starts. */
   attach(catalog: Catalog): void;
   /** As in `PaceParts`. */
@@ -79,6 +79,8 @@ export interface Extension extends Feature {
   searchIndex(ofStore: EntryIndex): EntryIndex;
   /** True if other nodes decide which entries of a context in memory are committed. */
   isShared(contextId: string): boolean;
+  /** False if other nodes decide that for no stored context. Never rejects. */
+  mayHaveShared(): Promise<boolean>;
   /** Ends watches that did not begin at the ledger of this node. */
   endWatches(error: LedgerError): void;
 }

@@ -1,4 +1,5 @@
 import { copiesOf, type CopyPort } from "../answers/erasure/copies/framework-copies.ts";
+import { nameIn } from "../answers/erasure/model/names.ts";
 import type { Part } from "../answers/erasure/model/parts.ts";
 import { translateDenial, translatingDenial } from "../readers/client-denial.ts";
 import { clientPort } from "../readers/client-port.ts";
@@ -41,11 +42,15 @@ export async function tellLeftOut(
 /** What it cannot read is not mentioned. */
 async function copyPort({ client, signal }: Session): Promise<CopyPort> {
   const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
+  const scan: CopyPort["scan"] = (selection) =>
+    translatingDenial(client.scan({ ...selection, keepParts: true, signal, onGap() {} }));
   return {
     gaps: new Set(),
     may: (scope) => covers(scopes, scope),
-    scan: (selection) =>
-      translatingDenial(client.scan({ ...selection, keepParts: true, signal, onGap() {} })),
+    scan,
+    // A client cannot ask for any of many attributes.
+    logsNaming: (chatId, context) =>
+      scan({ context, key: "log", where: { "json.resource.attributes.session.id": nameIn(chatId) } }),
     sequencesOf: (contextId, key, before) =>
       Array.fromAsync(client.get(contextId, { key, before, signal }), ({ sequence }) => sequence).catch(
         translateDenial,

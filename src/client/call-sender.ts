@@ -1,7 +1,9 @@
 import { type DescMethod, fromBinary, type Message } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { asError } from "../core/errors.ts";
+import { FollowContextsResponseSchema } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type AddressRotation, isAway } from "./addresses.ts";
+import { parseFollowPage } from "./follow-page.ts";
 import type { Post, Receiver, ResponseHead } from "./node-http.ts";
 import { responseError } from "./response-error.ts";
 import { joinBytes } from "./split-value.ts";
@@ -96,7 +98,7 @@ function settle(call: UnaryCall, head: ResponseHead, body: Uint8Array): void {
 
 export function parseAnswer({ output }: DescMethod, bytes: Uint8Array): Message {
   try {
-    return fromBinary(output, bytes);
+    return output === FollowContextsResponseSchema ? parseFollowPage(bytes) : fromBinary(output, bytes);
   } catch (error) {
     throw new ConnectError(`parse binary: ${asError(error).message}`, Code.Internal);
   }

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { checkOptions, type OptionRules, type Rule, type Rules } from "./options.ts";
+import { defined } from "../core/defined.ts";
+import { checkOptions, type OptionRules, readPrefix, type Rule, type Rules } from "./options.ts";
 
 /** The rules of an object of options, a check of the whole argument, or null if the call checks it. */
 type ArgumentRule = Rules | ((value: unknown, call: string) => void) | null;
@@ -60,13 +61,23 @@ function checkedMethod(call: string, method: Method, row: AnyRow | { readonly it
   const rules = iterates ? row.iterates : row;
   return (...given) => {
     try {
-      checkArguments(call, given, typeof rules === "function" ? rules(given[0], given[1]) : rules);
+      const ofForm = typeof rules === "function" ? rules(given[0], given[1]) : rules;
+      checkArguments(call, given, ofForm);
+      for (const [at, rule] of ofForm.entries())
+        if (typeof rule === "object" && rule?.["prefix"] === readPrefix) given[at] = withoutStars(given[at]);
     } catch (error) {
       if (iterates) throw error;
       return Promise.reject(error);
     }
     return method(...given);
   };
+}
+
+function withoutStars(options: unknown): unknown {
+  if (options === undefined) return options;
+  const { prefix, prefixes } = options as { readonly prefix?: string; readonly prefixes?: readonly string[] };
+  const bare = (text: string): string => text.replace(/\*$/, "");
+  return { ...options, ...defined({ prefix: prefix && bare(prefix), prefixes: prefixes?.map(bare) }) };
 }
 
 function checkArguments(call: string, given: readonly unknown[], rules: readonly ArgumentRule[]): void {

@@ -85,6 +85,8 @@ export type ConversationCountOptions = FilterOptions<typeof countFilters> &
   Pick<ConversationsOptions, "signal"> & {
     /** Stops early, and gives large numbers as lower bounds. */
     readonly quick?: boolean;
+    /** Counts nothing, and takes `agents` and `labels` from all conversations of the period. */
+    readonly choicesOnly?: boolean;
   };
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 
@@ -160,7 +162,8 @@ export function conversationCalls(
       return { conversations, nextPageToken: pageToken, gaps: [...gaps], ...defined({ behind }) };
     },
     async countConversations(options = {}) {
-      const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
+      const { quick = false, choicesOnly = false } = options;
+      const request = { list: filterFields(countFilters, options), quick, choicesOnly };
       return readable(await call(options.signal, (how) => service.countConversations(request, how)));
     },
     conversation: (contextId, { signal } = {}) =>

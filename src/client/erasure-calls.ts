@@ -4,7 +4,7 @@ import type { CompactResponse, EraseResponse, ErasureService } from "../gen/conv
 import type { SendCall } from "./call.ts";
 import { randomKey } from "./random-id.ts";
 
-/** One entry by its sequence, a range with both ends inclusive, or the whole context. */
+/** One entry by its sequence, with its parts if the caller may read it; a range with both ends inclusive; or the whole context. */
 export type ErasedEntries =
   | number
   | bigint
@@ -50,13 +50,16 @@ export function erasureCalls(
   };
 }
 
+export function isSequence(value: unknown): value is number | bigint {
+  return (typeof value === "bigint" || Number.isSafeInteger(value)) && Number(value) >= 1;
+}
+
 /** A sequence that is undefined by mistake, or misspelt, must not erase more. */
 function rangeOf(entries: ErasedEntries): { whole?: boolean; fromSequence?: bigint; toSequence?: bigint } {
   if (entries === "all") return { whole: true };
   const range = typeof entries === "object" && entries !== null ? entries : { from: entries, to: entries };
   for (const [name, value] of Object.entries(range)) {
-    const isSequence = (typeof value === "bigint" || Number.isSafeInteger(value)) && value >= 1;
-    if (!isSequence || (name !== "from" && name !== "to"))
+    if (!isSequence(value) || (name !== "from" && name !== "to"))
       throw new TypeError(
         `${name}: ${String(value)} does not say what to erase: give a sequence, { from, to }, or "all"`,
       );

@@ -163,6 +163,11 @@ export class Failover {
     this.#nodes.rotation.leave(this.#address);
   }
 
+  /** Notes that the node of the latest attempt cannot serve, so that the next attempt goes to another. */
+  avoid(): void {
+    this.#nodes.rotation.leave(this.#address);
+  }
+
   /** Notes a failure. Returns true if the next node is to be tried at once, whatever `retryMs` says. */
   movesOn({ transient, httpStatus = 0, retryAfterMs }: Failure): boolean {
     this.#failures += 1;

@@ -50,7 +50,7 @@ import { defaultBackoff } from "./backoff.ts";
 import type { EntryReference } from "./causes.ts";
 import { checkedClient } from "./checked-client.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
-import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
+import { consume, type ConsumeCalls, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
 import { conversationCalls, type ConversationCalls } from "./conversations.ts";
 import { count, type CountOptions } from "./count.ts";
@@ -205,8 +205,8 @@ export interface LedgerClient
    */
   watchAll(options?: WatchAllOptions): AsyncGenerator<WatchAllItem, never>;
   /**
-   * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry at
-   * a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
+   * Like `watchAll`, but the ledger keeps the position under `name`, so a later call continues there. Calls `handler` for one entry of
+   * a context at a time; after a crash some come again. Resolves once it is aborted and the position is saved. Rejects with the handler's error.
    */
   consume(name: string, options: ConsumeOptions, handler: ConsumeHandler): Promise<void>;
   /** Lists contexts in the byte order of their ids. */
@@ -271,6 +271,7 @@ export function uncheckedClient(
   const { addresses } = rotation;
   const transport = ledgerTransport(options, rotation);
   const contexts = createClient(ContextService, transport);
+  const consumers = createClient(ConsumerService, transport);
   const ledger = createClient(LedgerService, transport);
   const policy: RetryPolicy = {
     attemptsMax: options.attemptsMax ?? Infinity,
@@ -353,7 +354,7 @@ export function uncheckedClient(
     watch: (contextId, range = {}) => follow(contextId, range),
     entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
     watchAll: (range = {}) => watchAll(ledger, range, policy),
-    consume: (name, range, handler) => consume(calls, name, range, handler),
+    consume: (name, range, handler) => consume(workerCalls, name, range, handler),
     list: (range = {}) =>
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
     listRecent: (range = {}) =>
@@ -399,9 +400,13 @@ export function uncheckedClient(
     access: accessCalls(createClient(AccessService, transport), call),
     attributes: attributeCalls(createClient(AttributeService, transport), call),
     prices: priceCalls(createClient(PriceService, transport), call),
-    consumers: consumerCalls(createClient(ConsumerService, transport), call),
+    consumers: consumerCalls(consumers, call),
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
+  };
+  const workerCalls: ConsumeCalls = {
+    ...calls,
+    saveProgress: (progress, signal) => call(signal, (how) => consumers.saveConsumer(progress, how)),
   };
   return { ...calls, ...valueCalls(calls) };
 }

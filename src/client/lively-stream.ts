@@ -81,6 +81,8 @@ export async function* reconnecting<Message, Item>(
       // The transport reports every failure as a ConnectError. Any other error is that of a verifier or of this client.
       if (!(error instanceof ConnectError)) throw error;
       failure = readFailure(error);
+      // A stream has the status 200, whatever ends it.
+      if (failure.code === "UNAVAILABLE") failover?.avoid();
       if (hasMessages) failover = failoverOf(policy);
       else if (failover?.movesOn(failure) === true) {
         policy.onRetry(failure, 0);

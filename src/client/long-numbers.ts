@@ -5,6 +5,7 @@
  */
 
 import { parseWrittenNumbers, reviveNumbers } from "../core/exact-json.ts";
+import { mayHaveSpellings, parseWithSpellings } from "../core/written-numbers.ts";
 
 /** Counts as the nearest double in arithmetic. `String` and `JSON.stringify` give all its digits. */
 class LongNumber extends Number {
@@ -36,7 +37,16 @@ class LongNumber extends Number {
 export function parseUnrounded(text: string): unknown {
   // A double holds every number of up to 15 digits with a moderate exponent.
   if (!/\d[\d.]{15}|\d[eE][-+]?\d{3}/.test(text)) return JSON.parse(text);
-  return reviveNumbers(text, (value, source) => (isHeld(value, source) ? value : new LongNumber(source)));
+  return reviveNumbers(text, unrounded);
+}
+
+/** As {@link parseUnrounded}, and `JSON.stringify` also keeps the spelling of all other numbers, such as `19.90`. */
+export function parseAsWritten(text: string): unknown {
+  return mayHaveSpellings(text) ? parseWithSpellings(text, unrounded) : JSON.parse(text);
+}
+
+function unrounded(value: number, source: string): unknown {
+  return isHeld(value, source) ? value : new LongNumber(source);
 }
 
 function isHeld(value: number, source: string): boolean {

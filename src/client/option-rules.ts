@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type ContextShare, isShare, sharesMax } from "../core/context-share.ts";
 import { quote } from "../core/errors.ts";
 import { type Filter, type FilterTable, filtersOf } from "../core/filters/filter.ts";
 import { countFilters, listFilters, usageFilters } from "../core/filters/tables.ts";
@@ -34,6 +35,7 @@ import {
   oneOf,
   type OptionRules,
   partOf,
+  readPrefix,
   record,
   type Rule,
   ruleOf,
@@ -100,6 +102,14 @@ export const clientRules: OptionRules<LedgerClientOptions> = {
   timeoutMs: amount,
   readYourWrites: flag,
   onRetry: callback,
+};
+
+const share: Rule = (value, name, call) => {
+  checkOptions(call, value, { index: whole, count: whole }, name);
+  if (value !== undefined && !isShare(value as ContextShare))
+    throw new RangeError(
+      `${name} is ${JSON.stringify(value)}: give { index, count }, with a count from 1 to ${sharesMax} and an index from 0 that is below it`,
+    );
 };
 
 const call: OptionRules<CallOptions> = { signal };
@@ -169,7 +179,7 @@ const watch: OptionRules<WatchOptions> = {
 const selection: OptionRules<SelectionOptions & CallOptions> = {
   ...call,
   context: neverEmpty(text, "an id"),
-  prefix: text,
+  prefix: readPrefix,
   text,
   key: neverEmpty(texts),
   by: neverEmpty(texts),
@@ -202,16 +212,18 @@ const wordless: OptionRules<Omit<SearchOptions, "text">> = {
 export const searchRules: OptionRules<SearchOptions> = { ...wordless, text };
 
 const filterKinds = { text, texts, repeated: texts, list: textList, flag, time };
-/** An empty one of these selects what it says: every id begins with "", and every turn has all of no labels. */
-const mayBeEmpty = ["prefix", "text", "label", "timeZone", "sort"];
+/** An empty one of these selects what it says: every turn has all of no labels. */
+const mayBeEmpty = ["text", "label", "timeZone", "sort"];
 
 function filterRules<Table extends FilterTable>(table: Table): OptionRules<FilterOptions<Table>> {
   const ruleFor = (name: string, { kind, wanted }: Filter): Rule =>
     name === "user"
       ? user
-      : mayBeEmpty.includes(name)
-        ? filterKinds[kind]
-        : neverEmpty(filterKinds[kind], wanted);
+      : name === "prefix"
+        ? readPrefix
+        : mayBeEmpty.includes(name)
+          ? filterKinds[kind]
+          : neverEmpty(filterKinds[kind], wanted);
   const rules = filtersOf(table, "javascript").map((filter) => [filter.name, ruleFor(filter.name, filter)]);
   return Object.fromEntries(rules) as OptionRules<FilterOptions<Table>>;
 }
@@ -240,7 +252,7 @@ const erasureRequest: Rules = {
 
 /** A consumer or a price that the client has returned can be given back. */
 const position = {
-  prefix: text,
+  prefix: readPrefix,
   key: text,
   cursor: true,
   name: false,
@@ -280,8 +292,9 @@ export const callTable: CallTable<LedgerClient> = {
     iterates: [
       {
         ...call,
-        prefix: text,
+        prefix: readPrefix,
         key: text,
+        share,
         after: text,
         heartbeatMs: amount,
         onErased: callback,
@@ -293,8 +306,10 @@ export const callTable: CallTable<LedgerClient> = {
     null,
     {
       ...call,
-      prefix: text,
+      prefix: readPrefix,
       key: text,
+      share,
+      concurrency: true,
       untilCaughtUp: flag,
       saveAfterMs: true,
       saveAfterEntries: true,
@@ -306,10 +321,17 @@ export const callTable: CallTable<LedgerClient> = {
   ],
   list: {
     iterates: [
-      { ...call, prefix: text, startAfter: text, limit: whole, withErased: flag, onUnanswered: callback },
+      {
+        ...call,
+        prefix: readPrefix,
+        startAfter: text,
+        limit: whole,
+        withErased: flag,
+        onUnanswered: callback,
+      },
     ],
   },
-  listRecent: [{ ...call, prefix: text, limit: pageSize, pageToken }],
+  listRecent: [{ ...call, prefix: readPrefix, limit: pageSize, pageToken }],
   search: (first) => (typeof first === "string" ? [null, wordless] : [searchRules]),
   scan: { iterates: [{ ...selection, keepParts: flag, onGap: callback }] },
   count: [
@@ -351,7 +373,7 @@ export const callTable: CallTable<LedgerClient> = {
       onProgress: callback,
     },
   ],
-  countConversations: [{ ...filterRules(countFilters), ...call, quick: flag }],
+  countConversations: [{ ...filterRules(countFilters), ...call, quick: flag, choicesOnly: flag }],
   usage: [{ ...filterRules(usageFilters), ...call, onProgress: callback }],
   conversation: [null, call],
   input: (answer) => [
@@ -366,7 +388,7 @@ export const callTable: CallTable<LedgerClient> = {
   setTitle: [null, null, { ...call, idempotencyKey: text }],
   halves: [null, call],
   stepRecord: [null],
-  senders: [{ ...call, prefix: text, since: time }],
+  senders: [{ ...call, prefix: readPrefix, since: time }],
   sealExtract: [null, call],
   addFeedback: [
     null,
@@ -426,7 +448,7 @@ export const callTable: CallTable<LedgerClient> = {
   cluster: {
     status: [null, call],
     replication: [call],
-    contexts: { iterates: [{ ...call, prefix: text }] },
+    contexts: { iterates: [{ ...call, prefix: readPrefix }] },
     forks: { iterates: [{ ...call, contextId: text, hashes: flag }] },
   },
   consumers: {

@@ -75,6 +75,8 @@ export function partOf(rules: Rules): Rule {
 }
 
 export const text = ruleOf("text", isText);
+/** The prefix of a call that reads. `checkedCalls` removes a final star, which stands for any rest, as in scopes. */
+export const readPrefix = ruleOf("text", isText);
 export const flag = ruleOf("true or false", (value) => typeof value === "boolean");
 export const callback = ruleOf("a function", (value) => typeof value === "function");
 export const object = ruleOf("an object", (value) => typeof value === "object" && value !== null);

@@ -15,6 +15,7 @@ import { Code, ConnectError, type Transport } from "@connectrpc/connect";
 import { bearerText } from "../core/bearer-text.ts";
 import { asError } from "../core/errors.ts";
 import { ContextService } from "../gen/converge/context/v1/context_pb.ts";
+import { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
 import { AppendQueue } from "./append-queue.ts";
 import type { CallSender } from "./call-sender.ts";
@@ -89,7 +90,7 @@ function isRepeatableAppend(method: DescMethod, input: object): boolean {
 }
 
 function isWatch(method: DescMethod): boolean {
-  return method === ContextService.method.watch;
+  return method === ContextService.method.watch || method === LedgerService.method.followContexts;
 }
 
 function isRead(method: DescMethod): boolean {

@@ -5,7 +5,7 @@
  */
 
 import { exactModels } from "../core/model-parts.ts";
-import { callsWithoutPrice } from "../core/money.ts";
+import { callsToPrice, callsWithoutPrice } from "../core/money.ts";
 import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
 import { missingPrices, priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
@@ -78,7 +78,8 @@ export function priceHints(report: UsageReport): string[] {
     .filter(({ name }) => !notices.some((notice) => isUnpricedProviderNotice(notice, name)))
     .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
   const withTokens = lacking.filter(
-    ({ name, tokens = 0, spend }) => name !== "" && tokens > 0 && spend?.estimatedCalls === 0,
+    ({ name, tokens = 0, spend }) =>
+      name !== "" && tokens > 0 && spend?.estimatedCalls === 0 && callsToPrice(spend) > 0,
   );
   const onlyStopped = (totals.stopAllowance?.unpricedModels ?? [])
     .filter((name) => !lacking.some((model) => model.name === name))

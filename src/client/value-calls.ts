@@ -13,12 +13,24 @@ import { limits } from "../core/limits.ts";
 import { brokenValueTexts } from "../core/parsed-sentences.ts";
 import { typeName } from "../core/readable-payload.ts";
 import { refused } from "../core/reasons.ts";
+import { unlessThrown } from "../core/unless-thrown.ts";
 import { decodeUtf8 } from "../core/utf8.ts";
-import type { ErasedAttachment, PendingNode, Remnant } from "../gen/converge/ledger/v1/erasure_pb.ts";
+import type {
+  ErasedAttachment,
+  EraseResponse,
+  PendingNode,
+  Remnant,
+} from "../gen/converge/ledger/v1/erasure_pb.ts";
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type CauseMessage, readReference } from "./causes.ts";
 import type { LedgerEntry } from "./entry.ts";
-import type { EraseOptions } from "./erasure-calls.ts";
+import {
+  type ErasedEntries,
+  type EraseOptions,
+  type EraseRangeOptions,
+  type ErasureCalls,
+  isSequence,
+} from "./erasure-calls.ts";
 import { readFailure } from "./failure.ts";
 import type { AppendOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
 import { parseUnrounded } from "./long-numbers.ts";
@@ -74,11 +86,17 @@ export interface ValueCalls {
   eraseValue(contextId: string, entry: ValueEntry, options?: EraseOptions): Promise<ErasedValue>;
 }
 
-type Calls = Pick<LedgerClient, "get" | "erase">;
+type Calls = Pick<LedgerClient, "get" | "last" | "erase">;
 type PutCalls = Pick<LedgerClient, "appendBatch" | "why">;
 
-export function valueCalls(ledger: Calls & PutCalls): ValueCalls {
+export function valueCalls(ledger: Calls & PutCalls): ValueCalls & Pick<ErasureCalls, "erase"> {
   return {
+    async erase(contextId, entries, options = {}) {
+      const ranges = isSequence(entries)
+        ? await rangesOfSequence(ledger, contextId, BigInt(entries), defined({ signal: options.signal }))
+        : [entries];
+      return await eraseRanges(ledger, contextId, ranges, options);
+    },
     async put(contextId, key, payload, { metadata, idempotencyKey, ...options } = {}) {
       if (payload === undefined)
         throw new TypeError("undefined is no value: give text, bytes, JSON or a stream");
@@ -188,16 +206,11 @@ async function eraseValue(
 ): Promise<ErasedValue> {
   const how = defined({ signal: options.signal });
   const entry = await entryOf(ledger, contextId, given, how);
-  const pending: PendingNode[] = [];
-  let remnants: readonly Remnant[] = [];
-  const attachments: ErasedAttachment[] = [];
-  for (const [at, range] of (await rangesOfValue(ledger, contextId, entry, how)).entries()) {
-    const attachmentsOf = at === 0 ? entry.sequence : undefined;
-    const answer = await ledger.erase(contextId, range, { ...options, attachmentsOf });
-    pending.push(...answer.pending);
-    attachments.push(...answer.attachments);
-    ({ remnants } = answer);
-  }
+  const ranges = await rangesOfValue(ledger, contextId, entry, how);
+  const { pending, remnants, attachments } = await eraseRanges(ledger, contextId, ranges, {
+    ...options,
+    attachmentsOf: entry.sequence,
+  });
   return {
     pending,
     ...(remnants.length > 0 && { remnants }),
@@ -205,8 +218,47 @@ async function eraseValue(
   };
 }
 
+/** Returns the answer for the last range, with the pending nodes and the attachments of all. */
+async function eraseRanges(
+  ledger: Calls,
+  contextId: string,
+  ranges: readonly ErasedEntries[],
+  { attachmentsOf, ...options }: EraseRangeOptions,
+): Promise<EraseResponse> {
+  const answers: EraseResponse[] = [];
+  for (const [at, range] of ranges.entries())
+    answers.push(await ledger.erase(contextId, range, { ...options, ...(at === 0 && { attachmentsOf }) }));
+  return answers.reduce((earlier, answer) => ({
+    ...answer,
+    pending: [...earlier.pending, ...answer.pending],
+    attachments: [...earlier.attachments, ...answer.attachments],
+  }));
+}
+
+/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onUnread` gets the reason. */
+export async function rangesOfSequence(
+  ledger: Calls,
+  contextId: string,
+  sequence: bigint,
+  how: CallOptions,
+  onUnread?: (reason: string) => Promise<void>,
+): Promise<{ from: bigint; to: bigint }[]> {
+  try {
+    const [entry] = await ledger.last(contextId, { ...how, before: sequence + 1n, limit: 1 });
+    // An entry that only poses as a split value has no parts.
+    if (entry?.sequence === sequence && unlessThrown(() => partListOf(entry)) !== undefined)
+      return await rangesOfValue(ledger, contextId, entry, how);
+  } catch (error) {
+    // Who may erase need not be allowed to read, and what is damaged can be erased.
+    const { code, message } = readFailure(error);
+    if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS") throw error;
+    await onUnread?.(message);
+  }
+  return [{ from: sequence, to: sequence }];
+}
+
 /** Returns the sequences of an entry and its parts, in order and with both ends inclusive. */
-export async function rangesOfValue(
+async function rangesOfValue(
   ledger: Calls,
   contextId: string,
   entry: LedgerEntry,

@@ -36,7 +36,7 @@ export type WatchAllEvent =
       readonly failure: Failure;
       readonly skipped?: { readonly after: bigint; readonly through: bigint };
     }
-  /** Entries that were delivered may come again. `reason` is order-replaced, failover or context-moved. */
+  /** Entries that were delivered may come again. `reason` is order-replaced, failover, context-moved, or in `consume` consumer-reset. */
   | { readonly kind: "replay"; readonly reason: string; readonly message: string };
 
 /** An event, and where the reader is after it. */

@@ -6,6 +6,7 @@
  */
 
 import type { Client } from "@connectrpc/connect";
+import type { ContextShare } from "../core/context-share.ts";
 import type { FollowContextsResponse, LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { reconnecting, type Watching } from "./lively-stream.ts";
 import type { RetryPolicy } from "./retry.ts";
@@ -24,6 +25,8 @@ export interface WatchAllOptions {
   readonly prefix?: string;
   /** Only entries with this key. */
   readonly key?: string;
+  /** Only this share of the contexts, such as `{ index: 0, count: 4 }`. */
+  readonly share?: ContextShare | undefined;
   /** With `key`: is called and awaited for entries that have lost their keys by erasure. */
   readonly onErased?: (notice: ErasedNotice) => unknown;
   /** The cursor of an item of an earlier watch of the same prefix, or "now" for only new entries; the beginning unless given. */
@@ -73,12 +76,13 @@ async function* withoutErased(
 
 async function* follow(
   calls: WatchAllCalls,
-  { prefix = "", key = "", heartbeatMs = 15_000, signal }: WatchAllOptions,
+  { prefix = "", key = "", share, heartbeatMs = 15_000, signal }: WatchAllOptions,
   policy: RetryPolicy,
   reader: WatchAllReader,
 ): AsyncGenerator<ReadItem, never> {
   const watching: Watching<FollowContextsResponse, ReadItem> = {
-    open: (both) => calls.followContexts({ prefix, key, heartbeatMs, ...reader.request }, { signal: both }),
+    open: (both) =>
+      calls.followContexts({ prefix, key, share, heartbeatMs, ...reader.request }, { signal: both }),
     *read(message) {
       for (const item of reader.read(message)) {
         signal?.throwIfAborted();

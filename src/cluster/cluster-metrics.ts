@@ -68,15 +68,13 @@ function membersByState(members: readonly Member[]): ReadonlyMap<MemberState, nu
   return counts;
 }
 
-/**
- * Returns the line of health checks about the cluster; none if gossip is off. Once a node has heard from its cluster, what
- * others do makes it no less ready.
- */
-export function membershipChecks(cluster: ClusterReading): readonly Check[] {
+/** Returns the line of health checks about the cluster; none if gossip is off. `cutOff` says why the node cannot serve. */
+export function membershipChecks(cluster: ClusterReading, cutOff?: Error): readonly Check[] {
   const isGossiping = cluster.counts() !== undefined;
   const name = "members";
   if (!cluster.hasExchanged()) return [{ name, ok: false, detail: cluster.waitsFor() }];
   if (!isGossiping) return [];
+  if (cutOff !== undefined) return [{ name, ok: false, detail: cutOff.message }];
   const members = cluster.members();
   const counts = [...membersByState(members)].filter(([state, count]) => count > 0 || state === "alive");
   return [{ name, ok: true, detail: counts.map(([state, count]) => `${count} ${state}`).join(", ") }];

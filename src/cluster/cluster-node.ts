@@ -1,5 +1,7 @@
 import { ClusterCatalog } from "./catalog/cluster-catalog.ts";
 import type { ReplicationReading } from "./cluster-metrics.ts";
+import { CutOffDetector } from "./cut-off.ts";
+import { ConsumerSettling } from "./following/consumer-settling.ts";
 import { ClusterConsumers } from "./forwarding/cluster-consumers.ts";
 import { ClusterErasures } from "./forwarding/cluster-erasures.ts";
 import { ClusterLedger } from "./forwarding/cluster-ledger.ts";
@@ -36,6 +38,7 @@ import type { Socket } from "node:net";
 const claimMs = 2000;
 /** Copies that are given away within so long share one wipe. */
 const wipeMs = 5000;
+const cutOffCheckMs = 250;
 
 /** What runs while the part does. */
 export interface Running {
@@ -71,6 +74,7 @@ export class ClusterNode {
   readonly #local: SharedLedger;
   readonly #cluster: GossipCluster;
   readonly #keys: KeyHolder;
+  readonly #settling: ConsumerSettling;
   #running: Running | undefined;
 
   constructor(
@@ -125,6 +129,18 @@ export class ClusterNode {
       ...this.index.answers,
       ...this.catalog.answers,
     ]);
+    this.#settling = new ConsumerSettling({
+      clock,
+      view: () => running().view,
+      consumers: this.consumers,
+      settle: (request, signal) => this.ledger.following.settle(request, signal),
+      balancedAmong() {
+        const { view, replication } = running();
+        const { nodesPlaced, rosterMark } = replication.placedCopies;
+        return nodesPlaced === view.roster().length ? rosterMark : undefined;
+      },
+      hasHandedOver: async () => (await this.copiesLeft(1)) === 0,
+    });
     cluster.onChange(({ member }) => {
       this.#running?.view.changed();
       const { nodeId } = member.tags;
@@ -153,6 +169,11 @@ export class ClusterNode {
     const { replicas } = this.#local;
     const { clock } = this.#server.ledgerParts;
     return await copiesLeft({ replicas, clock, view: this.#current.view }, max);
+  }
+
+  /** True if this node is to leave, and the cursors of consumers do not need it any more. */
+  get isSettledToLeave(): boolean {
+    return this.#settling.isSettledToLeave;
   }
 
   /** What keeping copies is about; undefined while nothing runs. */
@@ -231,19 +252,32 @@ export class ClusterNode {
     const stopWiping = repeatedly(clock, wipeMs, () => {
       ledger.replicas.wipeRemains().catch(reportError);
     });
-    const catchingUp = this.consumers.startCatchingUp();
+    const cutOff = new CutOffDetector(view, config);
+    const stopChecking = repeatedly(clock, cutOffCheckMs, () =>
+      this.#setCutOff(cutOff.check(clock.monotonicMs())),
+    );
+    const jobs = [this.consumers.startCatchingUp(), this.#settling.start()];
     return {
-      crashed: catchingUp.crashed,
+      crashed: Promise.race(jobs.map(({ crashed }) => crashed)),
       stop: async () => {
         stopWiping();
-        const caughtUp = catchingUp.stop();
+        stopChecking();
+        const stopped = jobs.map((job) => job.stop());
         await replication.tellMarks();
         await admission?.end();
         const saved = replication.saveMarks();
         this.#halt(restarting());
-        await Promise.all([saved, caughtUp]);
+        await Promise.all([saved, ...stopped]);
       },
     };
+  }
+
+  /** Clients with other addresses take their watches there. */
+  #setCutOff(error: LedgerError | undefined): void {
+    this.ledger.cutOff = error;
+    if (error === undefined) return;
+    this.#local.endWatches(error);
+    this.ledger.watches.end(error);
   }
 
   /** Ends what runs, if anything does, and tells whoever waits why. */

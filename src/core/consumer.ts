@@ -4,6 +4,8 @@
  * @module
  */
 
+import { reservedPrefix } from "./own-contexts.ts";
+
 export interface ConsumerRow {
   readonly name: string;
   /** Of the ids of the contexts that the consumer follows. */
@@ -22,4 +24,19 @@ export interface ConsumerRow {
 export interface ConsumerChange {
   readonly kind: "put" | "drop";
   readonly row: ConsumerRow;
+}
+
+/**
+ * Begins the name of the row that keeps a consumer's reset until a worker has continued from it. Workers overwrite only the consumer's
+ * own row, so no save can undo a reset, whichever server takes it.
+ */
+export const resetPrefix: string = `${reservedPrefix}reset/`;
+
+/** Returns the consumers among rows, each with the position at which its next worker begins. */
+export function standingConsumers(rows: readonly ConsumerRow[]): ConsumerRow[] {
+  const live = rows.filter(({ isDeleted }) => !isDeleted);
+  const byName = new Map(live.map((row) => [row.name, row]));
+  return live
+    .filter(({ name }) => !name.startsWith(resetPrefix))
+    .map((row) => ({ ...row, cursor: (byName.get(resetPrefix + row.name) ?? row).cursor }));
 }

@@ -69,7 +69,7 @@ export function parseEventId(text: string, field: string): Cursor {
   return cursor;
 }
 
-const uint64Max = 2n ** 64n - 1n;
+export const uint64Max = 2n ** 64n - 1n;
 
 function parsed(text: string): Cursor | undefined {
   const [, digits, prefix] = /^(0|[1-9][0-9]{0,19})(?:-([0-9a-f]{16}))?$/.exec(text) ?? [];
@@ -97,7 +97,7 @@ function entryCursor(sequence: bigint, hashPrefix: Uint8Array | undefined): Curs
   return hashPrefix.every((byte) => byte === 0) ? { sequence: 0 } : undefined;
 }
 
-function prefixOf(contentHash: Hash): Uint8Array {
+export function prefixOf(contentHash: Hash): Uint8Array {
   return contentHash.subarray(0, 8);
 }
 

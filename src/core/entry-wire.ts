@@ -25,11 +25,11 @@ export const entryTag = {
   appendedAtNs: 0x28,
   metadata: 0x32,
   lamport: 0x38,
+  contentHash: 0x42,
   erased: 0x4a,
   metadataName: 0x0a,
   metadataValue: 0x12,
 } as const;
-const contentHashTag = 0x42;
 
 /** Returns fields 1 to 7 of an entry in a fresh array. */
 export function encodeEntry(entry: Entry): Uint8Array {
@@ -108,7 +108,7 @@ export function encodeErased(
 
 /** Writes field 8 at `offset` and returns the offset after it. */
 export function writeContentHashField(target: Uint8Array, offset: number, contentHash: Uint8Array): number {
-  return writeHashField(target, offset, contentHashTag, contentHash);
+  return writeHashField(target, offset, entryTag.contentHash, contentHash);
 }
 
 export function writeHashField(target: Uint8Array, offset: number, tag: number, hash: Uint8Array): number {

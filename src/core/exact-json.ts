@@ -9,7 +9,7 @@
 interface JsonWithSource {
   parse(
     text: string,
-    revive: (name: string, value: unknown, context: { readonly source?: string }) => unknown,
+    revive: (this: object, name: string, value: unknown, context: { readonly source?: string }) => unknown,
   ): unknown;
   rawJSON(text: string): unknown;
   isRawJSON(value: unknown): value is { readonly rawJSON: string };
@@ -22,7 +22,7 @@ export function parseExactJson(text: string): unknown {
   // Most texts have none, and are parsed faster without looking at every value.
   // The first pattern is several times faster than the second.
   return /\d{16}/.test(text) && /[:[,\s]-?\d{16}/.test(text)
-    ? json.parse(text, withDigits)
+    ? reviveNumbers(text, exactNumberOf)
     : JSON.parse(text);
 }
 
@@ -33,14 +33,22 @@ export function mayHaveLongNumbers(text: string): boolean {
 
 /** As JSON.parse, but every number of which JavaScript would write other characters stays as it is written. */
 export function parseWrittenNumbers(text: string): unknown {
-  return reviveNumbers(text, (value, source) => (String(value) === source ? value : json.rawJSON(source)));
+  return reviveNumbers(text, (value, source) => (String(value) === source ? value : rawNumber(source)));
 }
 
 /** As JSON.parse, but each number is replaced by what `revive` makes of it and its characters. */
-export function reviveNumbers(text: string, revive: (value: number, source: string) => unknown): unknown {
-  return json.parse(text, (_, value, { source = "" }) =>
-    typeof value === "number" ? revive(value, source) : value,
-  );
+export function reviveNumbers(
+  text: string,
+  revive: (value: number, source: string, holder: object, name: string) => unknown,
+): unknown {
+  return json.parse(text, function (name, value, { source = "" }) {
+    return typeof value === "number" ? revive(value, source, this, name) : value;
+  });
+}
+
+/** Returns a value that becomes these characters in JSON. */
+export function rawNumber(source: string): unknown {
+  return json.rawJSON(source);
 }
 
 /** Returns how a number is written that one of these parsers has left as it was; undefined for all other values. */
@@ -50,7 +58,8 @@ export function digitsOf(value: unknown): string | undefined {
   return mayBeRaw && json.isRawJSON(value) ? value.rawJSON : undefined;
 }
 
-function withDigits(_: string, value: unknown, { source = "" }: { readonly source?: string }): unknown {
-  if (typeof value !== "number" || Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) return value;
-  return Number.isFinite(value) && BigInt(source) === BigInt(value) ? value : json.rawJSON(source);
+/** Returns a number as {@link parseExactJson} does. */
+export function exactNumberOf(value: number, source: string): unknown {
+  if (Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) return value;
+  return Number.isFinite(value) && BigInt(source) === BigInt(value) ? value : rawNumber(source);
 }

@@ -120,7 +120,7 @@ export const limits = {
   usageSpendersMax: 10,
   /** The names of labels that a usage report lists, and the new failures of each compared value. `usageNamesMax` bounds the values. */
   usageLabelNamesMax: 100,
-  usageNewFailuresMax: 5,
+  usageNewFailuresMax: 100,
   /** The memory in which a usage report adds up users and errors. Beyond it, the lesser half is forgotten. */
   usageUsersBytesMax: 6 * MiB,
   usageFailuresBytesMax: 2 * MiB,
@@ -177,6 +177,8 @@ export const limits = {
   /** A count of conversations ends after so many rows of the catalog; with filters, chats; and with words, matches. */
   conversationsTalliedMax: 1500,
   conversationsCountedMax: 250,
+  /** The agents, and the values of each label, that the filters of a period offer. */
+  filterChoicesMax: 1000,
   conversationsMatchedMax: 100,
   /** Calls that wait for their turn to read a large conversation. */
   largeReadsWaitingMax: 24,

@@ -68,6 +68,10 @@ export function sharesOf(limitBytes: number) {
     readCacheBytes: share(64 * MiB, 16),
     /** The readers of active conversations, counted like `conversationBytes`. Their objects take several times as much. */
     keptReadersBytes: share(128 * MiB, 8),
+    /** The resume points of running conversations. In full, for about 50,000 turns. */
+    resumePointsBytes: share(96 * MiB, 16),
+    /** The decoded traces of their open turns, counted like `conversationBytes`. In full, for about 300 chats of 20 turns. */
+    openTurnsBytes: share(16 * MiB, 16),
     /** The users that the new entries of stale conversations name. In full, for about 20,000 contexts. */
     staleUsersBytes: share(32 * MiB, 4),
     contextsCached: share(limits.contextsCachedMax, 8),
@@ -80,6 +84,8 @@ export function sharesOf(limitBytes: number) {
     segmentCacheBytes: share(24 * MiB, 4),
     /** A thread remembers the terms of two to this power words, of about 400 bytes each. */
     wordCacheBits: Math.floor(Math.log2(share(2 ** 15, 8))),
+    /** The terms of the texts that were indexed last. In full, for about 14 MB of English. */
+    recentTextsBytes: share(8 * MiB, 8),
     freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 4),
     /** The messages of the conversations that searches have read. */
     searchedTextsBytes: share(24 * MiB, 8),

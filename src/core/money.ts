@@ -13,6 +13,7 @@ export interface SpendFigures {
   readonly estimatedCalls: number;
   readonly unpricedCalls: number;
   readonly stoppedCalls?: number;
+  readonly tokenlessCalls?: number | undefined;
   readonly listDate: string;
   readonly missingRates?: readonly string[];
 }
@@ -37,6 +38,11 @@ export function callsWithoutPrice(spend: SpendFigures | undefined): number {
   return (spend?.unpricedCalls ?? 0) - (spend?.stoppedCalls ?? 0);
 }
 
+/** Counts the calls that a price would add to a sum: they have told their tokens. */
+export function callsToPrice(spend: SpendFigures | undefined): number {
+  return callsWithoutPrice(spend) - (spend?.tokenlessCalls ?? 0);
+}
+
 /** Tells if a sum has no amount because its calls were stopped, and not for lack of a price. */
 export function isOnlyStopped(spend: SpendFigures | undefined): boolean {
   return spend?.total === undefined && (spend?.stoppedCalls ?? 0) > 0 && callsWithoutPrice(spend) === 0;
@@ -47,13 +53,13 @@ export function modelLabel(model: string, spend: SpendFigures | undefined): stri
   return model === "" && isOnlyStopped(spend) ? "(stopped calls)" : model;
 }
 
-/** Explains the marks of `moneyText`, and counts the stopped calls. Empty if every call has a reported cost. */
-export function spendNote(spend: SpendFigures | undefined): string {
+/** Explains the marks of `moneyText`, and counts the stopped calls. Empty if every call has a reported cost. `lackNote` words the calls that the sum lacks. */
+export function spendNote(spend: SpendFigures | undefined, lackNote = unpricedNote): string {
   if (spend === undefined) return "";
   return [
     estimateNote(spend),
     missingRatesNote(spend.missingRates),
-    unpricedNote(spend),
+    lackNote(spend),
     stoppedNote(spend.stoppedCalls),
   ]
     .filter((note) => note !== "")
@@ -88,11 +94,14 @@ function estimateNote({ calls, estimatedCalls, unpricedCalls, listDate }: SpendF
 }
 
 function unpricedNote(spend: SpendFigures): string {
-  const { calls } = spend;
-  const unpricedCalls = callsWithoutPrice(spend);
-  if (unpricedCalls === 0) return "";
-  if (calls === 1) return "the call has no price";
-  return `${grouped(unpricedCalls)} of ${grouped(calls)} calls ${unpricedCalls === 1 ? "has" : "have"} no price`;
+  return callsLacking("price", callsWithoutPrice(spend), spend);
+}
+
+/** Returns such as `2 of 5 calls have no price`. Empty if there are none. */
+export function callsLacking(what: "price" | "tokens", lacking: number, { calls }: SpendFigures): string {
+  if (lacking === 0) return "";
+  if (calls === 1) return `the call has no ${what}`;
+  return `${grouped(lacking)} of ${grouped(calls)} calls ${lacking === 1 ? "has" : "have"} no ${what}`;
 }
 
 function grouped(whole: number | string): string {

@@ -24,6 +24,9 @@ export const pricesContextId = `${reservedPrefix}prices`;
 /** The operator's own names of attributes. */
 export const attributesContextId = `${reservedPrefix}attributes`;
 
+/** The first project of Phoenix that each service has sent. */
+export const projectsContextId = `${reservedPrefix}projects`;
+
 /** Tells if only the server writes a context, whatever scopes a caller has. */
 export function isOwnContext(contextId: string): boolean {
   return contextId === halvesContextId || contextId === lateContextId || isNeverErased(contextId);
@@ -36,6 +39,7 @@ export function isNeverErased(contextId: string): boolean {
     contextId === progressContextId ||
     contextId === pricesContextId ||
     contextId === attributesContextId ||
+    contextId === projectsContextId ||
     contextId === secretContextId ||
     contextId.startsWith(usagePrefix) ||
     contextId.startsWith(timestampsPrefix)

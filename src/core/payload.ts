@@ -13,6 +13,7 @@ import { isJsonType, readPayload, typeOf, utf8Of } from "./readable-payload.ts";
 import { unescaped } from "./text-search.ts";
 import { documentLimits } from "./document-limits.ts";
 import { isPart } from "./split-values.ts";
+import { mayHaveSpellings, parseWithSpellings } from "./written-numbers.ts";
 
 /** Both are undefined for bytes. */
 export interface DecodedPayload {
@@ -73,6 +74,11 @@ export function readableText(text: string): string {
 export function unquoted(value: unknown): unknown {
   const isQuoted = typeof value === "string" && value.startsWith('"') && value.endsWith('"');
   return (isQuoted ? parsed(value) : undefined) ?? value;
+}
+
+/** As {@link parsed}, for a value that may become JSON again: its numbers then have their own spelling. */
+export function parsedAsWritten(text: string, valuesMax?: number): unknown {
+  return parsed(text, mayHaveSpellings(text) ? parseWithSpellings : undefined, valuesMax);
 }
 
 /** Returns undefined for text that is no JSON, or is past a limit. */

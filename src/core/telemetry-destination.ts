@@ -17,8 +17,10 @@ export interface Item {
   readonly evaluations?: readonly { readonly responseId?: string | undefined }[] | undefined;
   /** True if a coding agent has sent it. */
   readonly isOfAgent?: boolean;
-  /** For such a record with secrets: the payload with them if they are replaced, and without them if they are kept. */
+  /** For such a record with secrets: the payload with them if they are replaced, and without them if they are kept. For a record whose resource is changed: the payload as it was sent. */
   readonly otherPayload?: Uint8Array;
+  /** True if it is stored under another service than the one that was sent. */
+  readonly isRenamed?: boolean;
   /** Set once secrets are replaced: how many, and the length of the payload with them. */
   readonly secretCount?: number;
   readonly sentBytes?: number;

@@ -8,7 +8,7 @@ import type { Json } from "../core/json-view.ts";
 import { type Abridger, type Abridgers, withAbridgedTexts } from "./formats/abridger.ts";
 import { comparedLengthMax } from "./formats/history/alignment.ts";
 import { copyOfData } from "./formats/otel/plain-data.ts";
-import { parseJson } from "./formats/values.ts";
+import { valueIn, valueKeyOf } from "./formats/values.ts";
 import { type Data, jsonOf, type Message, type Part, type ToolResult } from "./message.ts";
 import { errorBytesMax } from "./steps.ts";
 import { endLengths, middleOf } from "./text-ends.ts";
@@ -21,10 +21,13 @@ interface Extent {
   readonly resultBytes: number;
   /** True if texts that differ only in white space must keep the same words. */
   readonly ignoresSpace?: boolean;
+  /** As in `newContentKey`. */
+  readonly isResultText?: boolean;
 }
 
 /** A digest would save nothing on a shorter value. */
 const shortLength = 32;
+const storedValues = { argumentsBytes: shortLength, resultBytes: 0, isResultText: true };
 const wordDigestsMax = 10_000;
 const encoder = new TextEncoder();
 
@@ -34,7 +37,7 @@ const encoder = new TextEncoder();
  */
 export function losslessAbridgers(): Abridgers {
   return {
-    stored: new DigestAbridger({ textHead: comparedLengthMax, argumentsBytes: shortLength, resultBytes: 0 }),
+    stored: new DigestAbridger({ textHead: comparedLengthMax, ...storedValues }),
     traced: new DigestAbridger({ textHead: Infinity, argumentsBytes: Infinity, resultBytes: errorBytesMax }),
   };
 }
@@ -43,7 +46,7 @@ export function losslessAbridgers(): Abridgers {
 export function briefAbridgers(): Abridgers {
   const { head } = endLengths;
   return {
-    stored: new DigestAbridger({ textHead: head, argumentsBytes: shortLength, resultBytes: 0 }),
+    stored: new DigestAbridger({ textHead: head, ...storedValues }),
     traced: new DigestAbridger({
       textHead: head,
       argumentsBytes: 3 * head,
@@ -52,6 +55,9 @@ export function briefAbridgers(): Abridgers {
     }),
   };
 }
+
+/** By the detail of a reading. */
+export const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers, brief: briefAbridgers };
 
 class DigestAbridger implements Abridger {
   readonly #extent: Extent;
@@ -78,7 +84,7 @@ class DigestAbridger implements Abridger {
     const { textHead, argumentsBytes } = this.#extent;
     // The task of a subagent is recognised as a text among the arguments.
     const mayHaveTask = json.length > textHead && argumentsBytes > textHead;
-    const value = mayHaveTask ? parseJson(json) : undefined;
+    const value = mayHaveTask ? valueIn(json) : undefined;
     return this.#wholeOrDigest(
       value === undefined ? json : jsonOf(withAbridgedTexts(value, this)),
       argumentsBytes,
@@ -87,8 +93,9 @@ class DigestAbridger implements Abridger {
 
   result(json: Json, isError: boolean): Json {
     const headBytes = isError ? errorBytesMax : this.#extent.resultBytes;
-    if (json.length <= headBytes + shortLength) return json;
-    const digest = encoder.encode(this.digest(json));
+    const key = json.length <= shortLength ? "" : valueKeyOf(json, this.#extent.isResultText);
+    if (key.length <= headBytes + shortLength) return json;
+    const digest = encoder.encode(`\0${this.digest(key)}`);
     const short = new Uint8Array(headBytes + digest.length);
     short.set(json.subarray(0, headBytes));
     short.set(digest, headBytes);
@@ -112,7 +119,10 @@ class DigestAbridger implements Abridger {
       case "result":
         return { ...withoutWhole(part), value: this.result(part.value, part.isError) };
       case "data":
-        return { ...withoutWhole(part), value: this.#wholeOrDigest(part.value, shortLength) };
+        return {
+          ...withoutWhole(part),
+          value: this.#wholeOrDigest(part.value, shortLength, this.#extent.isResultText),
+        };
       case "file":
         return {
           ...part,
@@ -122,8 +132,9 @@ class DigestAbridger implements Abridger {
     }
   }
 
-  #wholeOrDigest(json: Json, bytesMax: number): Json {
-    return json.length <= bytesMax ? json : jsonOf([this.digest(json)]);
+  #wholeOrDigest(json: Json, bytesMax: number, isText = false): Json {
+    const key = bytesMax === Infinity ? "" : valueKeyOf(json, isText);
+    return key.length <= bytesMax ? json : jsonOf([this.digest(key)]);
   }
 
   #withoutMiddle(text: string, headLength: number): string {

@@ -1,5 +1,6 @@
 /**
- * The values of the filter `agent`: the application that has sent a conversation, and the named agents in it.
+ * The values of the filter `agent`: the application that has sent a conversation, and the named agents in it. Also those
+ * of the filter `sender`.
  *
  * @module
  */
@@ -11,9 +12,12 @@ import { keptText } from "./rows/step-rows.ts";
 import type { Conversation } from "./conversation.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
+import type { Span } from "./formats/otel/trace.ts";
 import { percentDecoded } from "./formats/values.ts";
 
-export type AgentHalf = Pick<Row, "id" | "source" | "steps" | "agents" | "users">;
+export type AgentHalf = Pick<Row, "id" | "source" | "steps" | "agents" | "senders" | "users">;
+
+export type NamingSpan = Pick<Span, "contextId" | "conversation" | "service" | "project" | "agentName">;
 
 const tracedAgentsMax = 8;
 
@@ -42,7 +46,11 @@ export function serviceOf(half: AgentHalf): string {
 }
 
 /** Returns the value of `Row.agents`. */
-export function tracedAgentsOf({ id, source, spans = [] }: Conversation): string[] | undefined {
+export function tracedAgentsOf({
+  id,
+  source,
+  spans = [],
+}: Pick<Conversation, "id" | "source"> & { readonly spans?: readonly NamingSpan[] }): string[] | undefined {
   const segment = conversationSegmentOf(id);
   const own = spans.filter(({ contextId, conversation }) => contextId === id || conversation === segment);
   const names = new Set([
@@ -52,6 +60,38 @@ export function tracedAgentsOf({ id, source, spans = [] }: Conversation): string
   ]);
   names.delete(applicationOf({ id, source }));
   return names.size === 0 ? undefined : [...names].slice(0, tracedAgentsMax).map(keptText);
+}
+
+/** Takes all halves of a chat, and the prefix of a sender with its service. */
+export function hasSender(halves: readonly AgentHalf[], sender: string): boolean {
+  return halves.some((half) => {
+    if (half.source !== "otel")
+      return [applicationOf(half), offeredApplicationOf(half)].some(
+        (path) => (path ? `${path}/` : "-") === sender,
+      );
+    const prefix = tracePrefixOf(half.id) ?? half.id.replace(/[^/]*\/[^/]*$/, "");
+    return [applicationOf(half), ...(half.senders ?? [])].some((service) => prefix + service === sender);
+  });
+}
+
+/** Returns the spans of a traced conversation, and by service its calls, or else all of them. */
+export function sentSpansOf({ id, spans: ofTraces = [] }: Conversation): {
+  spans: readonly Span[];
+  byService: Map<string, Span[]>;
+} {
+  const segment = conversationSegmentOf(id);
+  const spans =
+    tracePrefixOf(id) === undefined ? ofTraces.filter((span) => span.conversation === segment) : ofTraces;
+  const calls = spans.filter(({ kind }) => kind !== "other");
+  return { spans, byService: Map.groupBy(calls.length > 0 ? calls : spans, ({ service }) => service) };
+}
+
+/** Returns the value of `Row.senders`. */
+export function tracedSendersOf(conversation: Conversation): string[] | undefined {
+  if (conversation.source !== "otel") return undefined;
+  const services = Array.from(sentSpansOf(conversation).byService.keys(), percentDecoded);
+  const others = services.filter((service) => service !== applicationOf(conversation));
+  return others.length === 0 ? undefined : others;
 }
 
 /** Leaves out the folder that a chat store has for each user. */

@@ -46,7 +46,7 @@ export interface PortOptions {
   readonly onUnanswered?: (nodes: readonly string[]) => void;
 }
 
-/** The entries that tell the format of a context. A port's first page has no more. */
+/** The entries that tell the format of a context. A port's first page has no more, unless it is that of an expected trace. */
 export const sampleEntries = 32;
 
 /** A context that belongs to a conversation. */
@@ -68,6 +68,9 @@ export interface PlacedMessage extends StoredMessage {
   readonly tracedCopies?: readonly PlacedMessage[];
 }
 
+/** What a reader says of some turns. If it says the opposite of others, these may change each other, and there is no resume point. */
+export type Claim = readonly [subject: string, isTrue: boolean];
+
 export interface Conversation {
   /** The id of its main context. */
   readonly id: string;
@@ -84,6 +87,11 @@ export interface Conversation {
   readonly spans?: readonly Span[];
   /** True if the history refers to earlier messages that are erased. */
   readonly lacksBeginning: boolean;
+  /** True if its reader knows that each turn only goes on from the one before. Only such a conversation gets a resume point. */
+  readonly isLinear?: boolean | undefined;
+  /** What its reader has learned from some turns and applies to others. A reading from a resume point must learn the same. */
+  readonly lessons?: readonly string[] | undefined;
+  readonly claims?: readonly Claim[] | undefined;
   readonly caveats: readonly Caveat[];
   /** The operator's own attribute names for the services of its traces. */
   readonly attributeNames?: readonly ServiceNames[] | undefined;

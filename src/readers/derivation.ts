@@ -27,8 +27,8 @@ interface Rule<Value> {
 export interface Derived<Value> {
   readonly value: Value;
   readonly bytes: number;
-  /** By member: the other conversations that share it. */
-  readonly sharers: ReadonlyMap<string, readonly string[]>;
+  /** By member: true if other conversations share it. */
+  readonly members: ReadonlyMap<string, boolean>;
   readonly ownsMembers: boolean;
 }
 
@@ -44,8 +44,8 @@ export function derivation<Value>({ name, isLean, derive }: Rule<Value>): Deriva
     if (reading?.conversation === undefined) return undefined;
     const { conversation, reads } = reading;
     const [value, bytes] = await derive(conversation, reading, port);
-    const sharers = new Map(conversation.members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
-    return { value, bytes, sharers, ownsMembers: await ownsMembers(port.outlines(reads), conversation) };
+    const members = new Map(conversation.members.map((each) => [each.contextId, each.sharedWith.length > 0]));
+    return { value, bytes, members, ownsMembers: await ownsMembers(port.outlines(reads), conversation) };
   };
   return {
     name,

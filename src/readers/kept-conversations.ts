@@ -5,10 +5,11 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
-import type { Derivation } from "./derivation.ts";
+import type { Derivation, Derived } from "./derivation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
 import { conversationIdOf } from "./members.ts";
+import type { ContextReads } from "./read-context.ts";
 import { runTask } from "./threads/reading-task.ts";
 
 interface Keeping<Value> {
@@ -21,8 +22,7 @@ interface Keeping<Value> {
 
 interface Kept<Value> {
   readonly value?: Value;
-  /** By member: the other conversations that share it. */
-  readonly sharers?: ReadonlyMap<string, readonly string[]>;
+  readonly members?: Derived<Value>["members"];
   readonly bytes: number;
 }
 
@@ -36,6 +36,10 @@ export class KeptConversations<Value> {
   readonly #port: LedgerPort;
   readonly #owners = new Map<string, string | undefined>();
   readonly #kept = new Map<string, Kept<Value>>();
+  /** By shared trace: a context of each of its conversations. */
+  readonly #sharers = new Map<string, readonly string[]>();
+  /** They remember their last trace, which the next conversation may share. */
+  #outlines: ContextReads;
   #bytes = 0;
   /** The port has the first entries of the last owner, whose conversation is usually read next. */
   #lastOwner: string | undefined;
@@ -43,6 +47,7 @@ export class KeptConversations<Value> {
   constructor(call: ReadingCall & Keeping<Value>) {
     this.#call = call;
     this.#port = new LedgerPort(call);
+    this.#outlines = this.#port.outlines();
   }
 
   /** Returns the id of the conversation that a context belongs to. */
@@ -50,7 +55,7 @@ export class KeptConversations<Value> {
     if (this.#owners.has(contextId)) return this.#owners.get(contextId);
     this.#release();
     if (this.#owners.size >= keptOwnersMax) this.#owners.clear();
-    const owner = await this.#orGap(contextId, conversationIdOf(this.#port.outlines(), contextId));
+    const owner = await this.#orGap(contextId, conversationIdOf(this.#outlines, contextId));
     this.#lastOwner = owner;
     // The call may end here, or wait for its client.
     if (this.#port.hasTurn) this.#release();
@@ -58,15 +63,34 @@ export class KeptConversations<Value> {
     return owner;
   }
 
+  /** Returns the conversation of a context. Of a shared trace, that is the first. */
+  async ownOf(contextId: string): Promise<Value | undefined> {
+    return (await this.#of(contextId)).value;
+  }
+
   /** Yields the conversation of a context, and then the others that share it. */
   async *in(contextId: string): AsyncGenerator<Value, void> {
-    const { value, sharers } = await this.#of(contextId);
-    if (value !== undefined) yield value;
-    // Each service has a context of its own for one conversation.
-    for (const [id = ""] of Map.groupBy(sharers?.get(contextId) ?? [], conversationSegmentOf).values()) {
+    const own = await this.#of(contextId);
+    if (own.value !== undefined) yield own.value;
+    if (own.members?.get(contextId) !== true) return;
+    for (const id of await this.#sharersOf(contextId)) {
+      if (own.members.has(id)) continue;
       const other = await this.#of(id);
       if (other.value !== undefined) yield other.value;
     }
+  }
+
+  async #sharersOf(traceId: string): Promise<readonly string[]> {
+    const known = this.#sharers.get(traceId);
+    if (known !== undefined) return known;
+    const trace = await this.#orGap(traceId, this.#outlines.trace(traceId));
+    this.#release();
+    // Each service has a context of its own for one conversation.
+    const groups = Map.groupBy(trace?.conversations ?? [], conversationSegmentOf);
+    const sharers = Array.from(groups.values(), ([id = ""]) => id);
+    this.#hold(sharers.length * memberBytes);
+    this.#sharers.set(traceId, sharers);
+    return sharers;
   }
 
   async #of(contextId: string): Promise<Kept<Value>> {
@@ -76,6 +100,7 @@ export class KeptConversations<Value> {
     if (known !== undefined) return known;
     if (this.#bytes > this.#call.bytesMax) {
       this.#kept.clear();
+      this.#sharers.clear();
       this.#hold(-this.#bytes);
     }
     const kept = (await this.#orGap(id, this.#read(id))) ?? nothing;
@@ -92,9 +117,9 @@ export class KeptConversations<Value> {
       ? runTask(derivation, this.#call, id, id)
       : derivation.read(this.#port, id));
     if (derived === undefined) return undefined;
-    const { value, bytes, sharers, ownsMembers } = derived;
-    if (ownsMembers) for (const contextId of sharers.keys()) this.#owners.set(contextId, id);
-    return { value, bytes: bytes + sharers.size * memberBytes, sharers };
+    const { value, bytes, members, ownsMembers } = derived;
+    if (ownsMembers) for (const contextId of members.keys()) this.#owners.set(contextId, id);
+    return { value, bytes: bytes + members.size * memberBytes, members };
   }
 
   async #orGap<Result>(contextId: string, read: Promise<Result>): Promise<Result | undefined> {
@@ -110,6 +135,8 @@ export class KeptConversations<Value> {
 
   #release(): void {
     this.#lastOwner = undefined;
+    // The trace of a large read does not stay beyond its turn.
+    if (this.#port.hasTurn) this.#outlines = this.#port.outlines();
     this.#port.release();
   }
 

@@ -10,6 +10,7 @@ import { shares } from "../core/memory-shares.ts";
 import { type ExpiringCache, upkeep } from "../core/memory-upkeep.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
 import type { KeptTrace, ReadProgress } from "./read-progress.ts";
+import { ResumePoints } from "./resuming/resume-points.ts";
 import type { ReadingThreads } from "./threads/reading-threads.ts";
 import { gauge } from "../core/memory-gauge.ts";
 
@@ -21,10 +22,15 @@ export interface Readers {
   readonly progress: ReadProgress;
   /** True if a caller has needed the texts, so that they stay whole at any size. */
   readonly needsTexts?: boolean;
+  /** True if they read each trace themselves, even one of many conversations. */
+  readonly readsAlone?: boolean;
 }
 
-/** `part`: the context is not the main one of a conversation. `recent`: it may be going on. `shown`: somebody looks at this conversation. */
-export type Use = "part" | "conversation" | "recent" | "shown";
+/**
+ * `part`: the context is not the main one of a conversation. `recent`: it may be going on. `shown`: somebody looks at this conversation.
+ * `shared`: it is a trace that many conversations need.
+ */
+export type Use = "part" | "conversation" | "recent" | "shown" | "shared";
 
 /** Only its holder uses the readers. They go back when it is disposed of, unless they are discarded. */
 export interface Loan extends Disposable {
@@ -46,6 +52,8 @@ interface Kept {
   readonly bytes: number;
   /** True if it has grown since its first reading, or was shown. Only such a one displaces others. */
   readonly isActive: boolean;
+  /** True for the readers of a trace of many conversations. */
+  readonly isShared: boolean;
   /** In the time of the upkeep. */
   readonly expiresMs: number;
 }
@@ -54,6 +62,11 @@ interface Lending {
   readonly returned: Promise<void>;
   /** The contexts that were erased during the loan; undefined if any may have been. */
   erased: Set<string> | undefined;
+}
+
+/** Returns the id under which the readers of a trace of many conversations are kept. No context has it, because it is no UTF-8. */
+export function sharedIdOf(contextId: string, detail: Detail): string {
+  return `\ud800${detail} ${contextId}`;
 }
 
 export const noLoan: Loan = { readers: undefined, isKnown: false, keep() {}, [Symbol.dispose]() {} };
@@ -70,6 +83,8 @@ const rememberedSizesMax = 16_384;
 const erasedPerLoanMax = 10_000;
 
 export class KeptReaders implements ExpiringCache {
+  /** For the rows of the conversations that need no readers. */
+  readonly resumePoints = new ResumePoints();
   /** By the id of the conversation, the longest unused first. */
   readonly #kept = new Map<string, Kept>();
   /** By the id of a trace: the kept readers that got it last. */
@@ -88,7 +103,7 @@ export class KeptReaders implements ExpiringCache {
   }
 
   get isEmpty(): boolean {
-    return this.#kept.size === 0;
+    return this.#kept.size === 0 && this.resumePoints.isEmpty;
   }
 
   /** Grows with each `forget` and `clear`. */
@@ -98,9 +113,9 @@ export class KeptReaders implements ExpiringCache {
 
   /** Waits for an earlier borrower. Rejects with the reason of the signal. */
   async borrow(id: string, { signal, mayWait }: Borrower): Promise<Loan> {
-    for (let other = this.#lent.get(id); other !== undefined; other = this.#lent.get(id)) {
+    while (this.#lent.has(id)) {
       if (!mayWait) return noLoan;
-      await (signal === undefined ? other.returned : orAborted(other.returned, signal));
+      await this.returnOf(id, signal);
     }
     const { promise: returned, resolve } = Promise.withResolvers<void>();
     const lending: Lending = { returned, erased: new Set() };
@@ -112,11 +127,13 @@ export class KeptReaders implements ExpiringCache {
       progress.isResumable && lending.erased?.isDisjointFrom(progress.contextIds) === true;
     const takeOffer = ({ readers, use }: NonNullable<typeof offer>): boolean => {
       const { readBytes } = readers.progress;
+      if (use === "shared")
+        return isSound(readers) && this.#add(id, readers, { isActive: true, isShared: true });
       const hasGrown = use !== "part" && readBytes > (sizeBefore ?? Infinity);
       const isActive = use === "shown" || hasGrown || borrowed?.isActive === true;
       if (use !== "part") this.#rememberSize(id, readBytes);
       const isLarge = readBytes >= keptFromBytes[isActive ? "active" : use];
-      return isLarge && isSound(readers) && this.#add(id, readers, isActive);
+      return isLarge && isSound(readers) && this.#add(id, readers, { isActive, isShared: false });
     };
     return {
       readers: borrowed?.readers,
@@ -126,10 +143,29 @@ export class KeptReaders implements ExpiringCache {
         this.#lent.delete(id);
         resolve();
         if (offer !== undefined && takeOffer(offer)) return;
-        if (borrowed !== undefined && isSound(borrowed.readers))
-          this.#add(id, borrowed.readers, borrowed.isActive);
+        if (borrowed !== undefined && isSound(borrowed.readers)) this.#add(id, borrowed.readers, borrowed);
       },
     };
+  }
+
+  /** Tells if there are readers for the id, also on loan. */
+  has(id: string): boolean {
+    return this.#kept.has(id) || this.#lent.has(id);
+  }
+
+  /** Returns readers that are not on loan, and counts that as a use. They may change as soon as the caller awaits anything. */
+  peek(id: string): Readers | undefined {
+    const kept = this.#kept.get(id);
+    if (kept === undefined) return undefined;
+    this.#kept.delete(id);
+    this.#kept.set(id, kept);
+    return kept.readers;
+  }
+
+  /** Returns the end of the present loan, if there is one. Rejects with the reason of the signal. */
+  returnOf(id: string, signal: AbortSignal | undefined): Promise<void> | undefined {
+    const returned = this.#lent.get(id)?.returned;
+    return returned === undefined || signal === undefined ? returned : orAborted(returned, signal);
   }
 
   /** For a reading that needs no whole conversation, or not today's. It must confirm that the trace still ends with `last`. */
@@ -137,11 +173,17 @@ export class KeptReaders implements ExpiringCache {
     return this.#traces.get(contextId)?.keptTrace(contextId);
   }
 
-  /** Drops the readers of each conversation that has one of the contexts. Those on loan are not taken back. */
+  /** Drops readers that nobody needs. Those on loan stay. */
+  drop(id: string): void {
+    this.#remove(id);
+  }
+
+  /** Drops the readers and the resume point of each conversation that has one of the contexts. Those on loan are not taken back. */
   forget(contextIds: Iterable<string>): void {
     this.#erasures += 1;
     const erased = new Set(contextIds);
     this.#threads?.forget([...erased]);
+    this.resumePoints.forget(erased);
     for (const [id, { readers }] of this.#kept)
       if (!readers.progress.contextIds.isDisjointFrom(erased)) this.#remove(id);
     for (const lending of this.#lent.values()) {
@@ -152,6 +194,7 @@ export class KeptReaders implements ExpiringCache {
 
   clear(): void {
     this.#threads?.forget(undefined);
+    this.resumePoints.clear();
     this.#erasures += 1;
     for (const id of this.#kept.keys()) this.#remove(id);
     for (const lending of this.#lent.values()) lending.erased = undefined;
@@ -160,13 +203,14 @@ export class KeptReaders implements ExpiringCache {
   expire(nowMs: number): number {
     const bytesBefore = this.#bytes;
     for (const [id, { expiresMs }] of this.#kept) if (expiresMs < nowMs) this.#remove(id);
-    return bytesBefore - this.#bytes;
+    return bytesBefore - this.#bytes + this.resumePoints.expire(nowMs);
   }
 
   /** Returns false if there is no room. */
-  #add(id: string, readers: Readers, isActive: boolean): boolean {
+  #add(id: string, readers: Readers, { isActive, isShared }: Pick<Kept, "isActive" | "isShared">): boolean {
     const { kept, readBytes } = readers.progress;
-    const bytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit);
+    // Without a shared trace, each of its conversations would take as much memory anew.
+    const bytesMax = shares.keptReadersBytes * (isShared || gauge.hasSpareRoom() ? 1 : partNearLimit);
     const readersBytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
     if (readersBytes + readers.progress.toldBytes > bytesMax) readers.progress.dropTellings();
     const bytes = readersBytes + readers.progress.toldBytes;
@@ -179,7 +223,7 @@ export class KeptReaders implements ExpiringCache {
       }
     if (this.#bytes > othersBytesMax) return false;
     const expiresMs = upkeep.nowMs + Math.min(lifeMs.max, lifeMs.min + readBytes * lifeMs.perReadByte);
-    this.#kept.set(id, { readers, bytes, isActive, expiresMs });
+    this.#kept.set(id, { readers, bytes, isActive, isShared, expiresMs });
     this.#bytes += bytes;
     for (const traceId of readers.progress.traces.keys()) this.#traces.set(traceId, readers.progress);
     return true;

@@ -6,20 +6,22 @@
 
 import { create } from "@bufbuild/protobuf";
 import { type NameTable, noNames } from "../core/attribute-names.ts";
+import { encodeResumeToken } from "../core/cursor.ts";
 import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import { decodeStored } from "../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
 import type { NameSource } from "../record/own-contexts/name-source.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 import { readLimits } from "./formats/conversation-reader.ts";
-import { type KeptReaders, type Loan, noLoan } from "./kept-readers.ts";
+import { type Detail, type KeptReaders, type Loan, noLoan, sharedIdOf } from "./kept-readers.ts";
 import { type ContextReadOptions, ContextReads } from "./read-context.ts";
 import { type HoldingCall, ReadMemory } from "./read-memory.ts";
-import type { KeptTrace, LastEntry } from "./read-progress.ts";
+import type { KeptTrace, LastEntry, ReadTrace, SharedTrace } from "./read-progress.ts";
 import { type ContextEnds, endsOf, unchangedAmong } from "./context-ends.ts";
 import { keptOutlineOf } from "./kept-outlines.ts";
 import type { ReadingThreads } from "./threads/reading-threads.ts";
@@ -34,12 +36,18 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly attributeNames?: NameSource | undefined;
   /** Without them, each conversation is read from its start. */
   readonly readers?: KeptReaders | undefined;
+  /** On a reading thread: its readers, in which even a call without `readers` keeps the traces of many conversations. */
+  readonly threadReaders?: KeptReaders | undefined;
   /** Without them, its tasks run on its own thread. */
   readonly threads?: ReadingThreads | undefined;
+  /** True to run its tasks at a low priority. A caller who waits for one must do so through `ReadingThreads.awaited`. */
+  readonly isBackground?: boolean;
   /** On a reading thread: has `unchangedAmong` run beside the ledger, which saves a message for each context. */
   readonly unchangedAmong?: (ends: ContextEnds) => Promise<boolean[]>;
   /** True if each read waits for another thread. */
   readonly readsAhead?: boolean;
+  /** True if the store answers the reads of one moment with shared statements. */
+  readonly fetchesTogether?: boolean;
   /** True if its result goes to another thread, which gets copies of all texts. */
   readonly copiesResult?: boolean;
   /** Is told the processor time of its tasks on reading threads. */
@@ -77,16 +85,20 @@ export class LedgerPort implements ConversationPort, Disposable {
   readonly #memory: ReadMemory;
   /** The beginning of a context tells its format and its owner, and is then read again. */
   readonly #firstPages = new Map<string, Page>();
-  readonly #ahead = new ReadAhead((contextId) => this.#get({ contextId, limit: sampleEntries }));
+  readonly #ahead: ReadAhead;
   #firstPagesBytes = 0;
   #attributeNames: Promise<NameTable> | undefined;
   /** As `KeptReaders.erasures`, before the first pages were read. */
   #erasures: number | undefined;
 
   constructor(call: ReadingCall) {
-    this.#erasures = call.readers?.erasures;
     this.#call = call;
+    this.#erasures = this.traceReaders?.erasures;
     this.#memory = new ReadMemory(call);
+    this.#ahead = new ReadAhead((contextId, isExpected) => {
+      const isWantedWhole = isExpected && tracePrefixOf(contextId) !== undefined;
+      return this.#get({ contextId, limit: isWantedWhole ? limits.readPageEntries : sampleEntries });
+    }, call.fetchesTogether);
   }
 
   /** True if other large reads wait until `release`. */
@@ -103,14 +115,30 @@ export class LedgerPort implements ConversationPort, Disposable {
     return false;
   }
 
-  /** A port that has the turn of large reads does not wait, because the other borrower may be waiting for that turn. */
-  async borrow(id: string): Promise<Loan> {
-    const { readers, signal, isAlwaysSmall } = this.#call;
+  /** False if its reads of a trace are no reason for the ledger to cache that. */
+  protected get cachesTraces(): boolean {
+    return true;
+  }
+
+  /** Those in which it finds and keeps the traces of many conversations. */
+  get traceReaders(): KeptReaders | undefined {
+    return this.#call.readers ?? this.#call.threadReaders;
+  }
+
+  /** A port that has the turn of large reads does not wait for a loan, because the borrower may be waiting for that turn. */
+  get #mayWait(): boolean {
+    return !this.hasTurn && this.#call.isAlwaysSmall !== true;
+  }
+
+  async borrow(id: string, readers: KeptReaders | undefined = this.#call.readers): Promise<Loan> {
+    const { signal } = this.#call;
     if (readers === undefined) return noLoan;
-    const loan = await readers.borrow(id, { signal, mayWait: !this.hasTurn && isAlwaysSmall !== true });
+    const loan = await readers.borrow(id, { signal, mayWait: this.#mayWait });
     // The loan knows only of later erasures.
-    this.#ahead.expect([]);
-    if (this.#erasures !== readers.erasures) this.#dropFirstPages();
+    if (this.#erasures !== readers.erasures) {
+      this.#ahead.expect([]);
+      this.#dropFirstPages();
+    }
     this.#erasures = readers.erasures;
     return loan;
   }
@@ -124,8 +152,11 @@ export class LedgerPort implements ConversationPort, Disposable {
   outlines(known?: ContextReads): ContextReads {
     const outlineBytes = this.options.bytes / 2;
     const keptTrace = (contextId: string): Promise<KeptTrace | undefined> => this.keptTrace(contextId);
+    const knownTrace = async (contextId: string): Promise<ReadTrace | undefined> =>
+      ((await this.sharedTrace(contextId, "whole")) ?? (await this.sharedTrace(contextId, "lossless")))
+        ?.trace;
     const unlimited = { entries: Infinity, bytes: Infinity };
-    return this.reads("", { isOutline: true, outlineBytes, known, keptTrace, ...unlimited });
+    return this.reads("", { isOutline: true, outlineBytes, known, knownTrace, keptTrace, ...unlimited });
   }
 
   /** Returns a trace of kept readers if the caller may read it, and it has not changed since. */
@@ -134,6 +165,20 @@ export class LedgerPort implements ConversationPort, Disposable {
     if (trace === undefined) return undefined;
     this.noteProbe(contextId);
     return (await this.unchangedAmong(new Map([[contextId, trace.last]]))).size > 0 ? trace : undefined;
+  }
+
+  /** Like `keptTrace`, for a trace of many conversations. It takes no loan, but waits for a borrower that is reading new entries. */
+  async sharedTrace(contextId: string, detail: Detail): Promise<SharedTrace | undefined> {
+    const [readers, { signal }] = [this.traceReaders, this.#call];
+    const id = sharedIdOf(contextId, detail);
+    if (readers?.has(id) !== true) return undefined;
+    const names = await this.attributeNames();
+    while (this.#mayWait && readers.has(id) && readers.peek(id) === undefined)
+      await readers.returnOf(id, signal);
+    const shared = readers.peek(id)?.progress.asSharedTrace(contextId);
+    if (shared?.namesVersion !== names.version) return undefined;
+    this.noteProbe(contextId);
+    return (await this.unchangedAmong(new Map([[contextId, shared.last]]))).size > 0 ? shared : undefined;
   }
 
   /** Returns those of the contexts that the caller may read, and that still end with the given entry. */
@@ -153,7 +198,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   }
 
   expect(contextIds: readonly string[]): void {
-    if (this.#call.readsAhead === true)
+    if (this.#call.readsAhead === true || this.#call.fetchesTogether === true)
       this.#ahead.expect(contextIds.filter((id) => !this.#firstPages.has(id)));
   }
 
@@ -245,9 +290,15 @@ export class LedgerPort implements ConversationPort, Disposable {
     }
   }
 
-  #get(range: PageRange): Promise<GetResult> {
+  async #get(range: PageRange): Promise<GetResult> {
     const { ledger, holder, signal } = this.#call;
-    return ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
+    const request = { ...getDefaults, ...range, maxBytes: pageBytes, holder };
+    const isForward = request.key === "" && range.newestFirst !== true;
+    if (this.cachesTraces || !isForward || tracePrefixOf(range.contextId) === undefined)
+      return await ledger.get(request, signal);
+    const page = await ledger.get({ ...request, isCheck: true }, signal);
+    const last = page.entries.at(-1);
+    return last ? { ...page, resumeToken: encodeResumeToken(last.sequence, last.contentHash) } : page;
   }
 
   async #pageIfRoom(range: PageRange): Promise<Page | undefined> {

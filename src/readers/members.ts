@@ -19,7 +19,8 @@ import {
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
 import { isLogOfConversation } from "./formats/otel/logged-calls.ts";
-import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
+import { pointedTrace } from "./formats/otel/pointers.ts";
+import { contextsLike, contextsUnlike, innerContextsOf } from "./formats/otel/trace-parts.ts";
 import { hasFallbackNames } from "./formats/otel/trace.ts";
 import { firstOf } from "./formats/otel/turns/operations.ts";
 import { formatOf } from "./formats/recognise.ts";
@@ -142,19 +143,16 @@ export async function membersOfKnown(
     const trace = await readTrace(port, contextId);
     // An erased trace names no conversation any more, but is a gap in this one.
     const isErased = trace.erased > 0 && (await sampleOf(port, contextId)).length === 0;
-    if (!trace.conversations.includes(ownerId) && !isErased) {
+    if (!contextsLike(trace.conversations, ownerId).includes(ownerId) && !isErased) {
       onUnconfirmed?.(trace, ownerId);
       return [];
     }
-    const { own = [], other = [] } = Object.groupBy(trace.conversations, (named) =>
-      isSameConversation(named, id) ? "own" : "other",
-    );
+    const own = contextsLike(trace.conversations, id);
     onTrace?.(trace);
-    for (const [inner, outer] of trace.innerIds)
-      if (isSameConversation(outer, id))
-        tracesOfInnerIds.set(inner, (tracesOfInnerIds.get(inner) ?? new Set<string>()).add(contextId));
+    for (const inner of innerContextsOf(trace, id))
+      tracesOfInnerIds.set(inner, (tracesOfInnerIds.get(inner) ?? new Set<string>()).add(contextId));
     const services = own.map((service): Member => ({ contextId: service, role: "service", sharedWith: [] }));
-    return [{ contextId, role, sharedWith: other }, ...services];
+    return [{ contextId, role, sharedWith: contextsUnlike(trace.conversations, id) }, ...services];
   };
   // Members that are added on the way are visited too.
   for (const [at, owner] of members.entries()) {
@@ -258,17 +256,13 @@ async function tracedMainOf(
   // Log records may come before the first pointer, and fill the sample.
   if (traceId === undefined) return ownSourceOf(contextId, sample) === "otel" ? contextId : undefined;
   const trace = await unlessDenied(readTrace(port, traceId));
-  const named = trace?.conversations.includes(contextId) ? trace.conversations : [];
+  const named = contextsLike(trace?.conversations ?? [], contextId);
   const outer = trace?.innerIds.has(contextId)
     ? await unlessDenied(outerContextOf(port, contextId))
     : undefined;
-  const outermost = outer ?? named.find((each) => isSameConversation(each, contextId)) ?? contextId;
+  const outermost = outer ?? (named.includes(contextId) ? named[0] : undefined) ?? contextId;
   if (outermost === contextId) return contextId;
   return (await tracedMainOf(port, outermost, [...path, contextId])) ?? contextId;
-}
-
-function isSameConversation(one: string, other: string): boolean {
-  return conversationSegmentOf(one) === conversationSegmentOf(other);
 }
 
 /** Returns the contexts that a stored one may be a member of, by its id and one of its entries. It reads nothing. */

@@ -63,6 +63,8 @@ export interface Message {
    * as a turn from before tracing began, with its tool calls and their results. `example`: the application has made it up.
    */
   readonly fromHistory?: "turn" | "example" | undefined;
+  /** True for a streamed answer whose text has not ended. */
+  readonly isGrowing?: boolean | undefined;
   /** True if a prune has erased its contents, and kept its facts. Its parts only stand in. */
   readonly isPruned?: boolean | undefined;
   /** True for an interrupt that the run has left behind, with or without an answer. */

@@ -12,7 +12,7 @@ import { endsStretch } from "./conversation-users.ts";
 import { attributeNamesOf, type ConversationPort, type ConversationSource } from "./conversation.ts";
 import { ConversationReader } from "./formats/conversation-reader.ts";
 import { noOwnDialect, type OwnDialect, ownDialectOf } from "./formats/otel/own-dialect.ts";
-import { TraceReader } from "./formats/otel/trace-reader.ts";
+import { TraceNames } from "./formats/otel/trace-names.ts";
 import { readerOf } from "./formats/recognise.ts";
 import { layoutOf } from "./members.ts";
 import { segmentOf } from "./read-context.ts";
@@ -27,6 +27,8 @@ export interface Named {
   readonly services: Set<string>;
   /** True if an entry records an erasure, after which earlier entries may name others. */
   hasErasure: boolean;
+  /** True if the context's first entry was among them, and is a span. */
+  beginsWithSpan: boolean;
 }
 
 /** Reads the entries after a sequence as those of `source`. Returns undefined if they cannot be decoded, or end within a split value. */
@@ -42,6 +44,7 @@ export async function namedAfter(
     pointers: new Set(),
     services: new Set(),
     hasErasure: false,
+    beginsWithSpan: false,
   };
   const layout = layoutOf(source);
   const dialect =
@@ -52,6 +55,7 @@ export async function namedAfter(
     const pointer = layout?.pointerIn(contextId, entry);
     if (pointer !== undefined) named.pointers.add(pointer.contextId);
     if (erasesMetadataName in entry.metadata) named.hasErasure = true;
+    if (entry.sequence === 1n) named.beginsWithSpan = entry.key === "span" && entry.erased === undefined;
     reader ??= newReader(source, dialect);
     reader.add(entry);
     if (!endsStretch(reader, entry)) continue;
@@ -64,18 +68,15 @@ export async function namedAfter(
 function newReader(source: ConversationSource, dialect: OwnDialect): ConversationReader {
   const options = { wholeBytes: shares.wholeValuesBytes };
   if (source !== "otel") return readerOf(source, options);
-  return new ConversationReader(() => new TraceReader(undefined, { isOutline: true, dialect }), options);
+  return new ConversationReader(() => new TraceNames(dialect), options);
 }
 
 /** Returns false if the stretch may name anyone. */
 async function addStretch({ users, services }: Named, reader: ConversationReader): Promise<boolean> {
   const { users: recorded, owner, unreadable, isStale } = reader.conversation();
   if (reader.awaitsParts || unreadable.length > 0 || isStale) return false;
-  const records = reader.format instanceof TraceReader ? reader.format.records : [];
-  for (const user of [...recorded, owner, ...records.map((record) => record.user)])
-    if (user !== undefined) users.add(user);
-  const naming = records.filter(({ conversationName }) => conversationName !== undefined);
-  for (const name of new Set(naming.map(({ serviceName }) => serviceName)))
-    services.add(serviceSegmentOf(await segmentOf(name)));
+  const traced = reader.format instanceof TraceNames ? reader.format : undefined;
+  for (const user of [...recorded, owner, ...(traced?.users ?? [])]) if (user !== undefined) users.add(user);
+  for (const name of traced?.serviceNames ?? []) services.add(serviceSegmentOf(await segmentOf(name)));
   return true;
 }

@@ -40,6 +40,7 @@ import {
   OutdatedProgress,
   ReadProgress,
   type ReadTrace,
+  type SharedTraces,
   type TraceProgress,
 } from "./read-progress.ts";
 
@@ -66,6 +67,10 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly progress?: ReadProgress;
   /** Tells if a trace of `progress` is known to have no further entries, and to be readable. */
   readonly isUnchanged?: (contextId: string) => boolean;
+  /** For reads with `progress`. */
+  readonly sharedTraces?: SharedTraces | undefined;
+  /** Like `known`, for a trace that others have read. It must have exactly the entries that the port gives. */
+  readonly knownTrace?: (contextId: string) => Promise<ReadTrace | undefined>;
   /** Spares reads without `progress` the decoding of a trace. It must have exactly the entries that the port gives. */
   readonly keptTrace?: ((contextId: string) => Promise<KeptTrace | undefined>) | undefined;
   /** Is told all contexts that will probably be read next, also those that `keptTrace` has. */
@@ -80,8 +85,16 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly hold?: (bytes: number) => Promise<void> | undefined;
 }
 
+interface EntryWatch {
+  readonly pointerIn?: PointerIn | undefined;
+  /** Asked after each entry of which something is kept. */
+  readonly stops?: () => boolean;
+}
+
 /** What a context takes even if it has no entries. */
 const contextBytes = 256;
+/** A trace with fewer ids is read by each of its conversations, where it shares their history with their other traces. */
+const sharedFromIds = 8;
 
 /** The reads for one conversation, one at a time. As a port, it lets the search for members and for messages share each trace. */
 export class ContextReads implements ConversationPort {
@@ -159,7 +172,7 @@ export class ContextReads implements ConversationPort {
     this.#options.expect?.(contextIds);
     // Traces that others have read may need no entries.
     if (this.#options.progress === undefined) return;
-    this.#port.expect?.(contextIds.filter((contextId) => !this.#progress.traces.has(contextId)));
+    this.#port.expect?.(contextIds.filter((id) => !this.#progress.traces.has(id) && !this.#isShared(id)));
   }
 
   contexts(prefix: string): AsyncIterable<string> {
@@ -173,17 +186,18 @@ export class ContextReads implements ConversationPort {
   async context(
     contextId: string,
     source: ConversationSource,
-    { isExtract }: HistoryOptions,
+    { isExtract, isResumed }: HistoryOptions,
     pointerIn?: PointerIn,
   ): Promise<ReadContext> {
     const { contexts, abridgers } = this.#progress;
+    const { wholeBytes } = this.#options;
     const key = `${source} ${pointerIn !== undefined} ${contextId}`;
     const progress = contexts.get(key) ?? {
-      reader: readerOf(source, { isExtract, wholeBytes: this.#options.wholeBytes }, abridgers?.stored),
+      reader: readerOf(source, { isExtract, isResumed, wholeBytes }, abridgers?.stored),
       pointers: new Map<string, Candidate>(),
     };
     if (this.#options.progress !== undefined) contexts.set(key, progress);
-    await this.#advance(contextId, progress, pointerIn);
+    await this.#advance(contextId, progress, { pointerIn });
     return { contents: progress.reader.conversation(), pointers: [...progress.pointers.values()] };
   }
 
@@ -193,15 +207,18 @@ export class ContextReads implements ConversationPort {
     if (known !== undefined) return known;
     if (this.#options.isOutline === true) this.#traces.clear();
     const names = await this.attributeNames(contextId);
-    const trace = (await this.#keptTrace(contextId, names)) ?? (await this.#decodedTrace(contextId, names));
+    const trace = (await this.#keptTrace(contextId, names)) ?? (await this.#readTrace(contextId, names));
     this.#port.noteServices?.(trace.services);
     this.#traces.set(contextId, trace);
     return trace;
   }
 
   async #keptTrace(contextId: string, names: NameTable): Promise<ReadTrace | undefined> {
-    const { isOutline = false, progress, keptTrace } = this.#options;
-    const found = progress === undefined && !this.isCut ? await keptTrace?.(contextId) : undefined;
+    const { isOutline = false, progress, knownTrace, keptTrace } = this.#options;
+    if (progress !== undefined || this.isCut) return undefined;
+    const known = await knownTrace?.(contextId);
+    if (known !== undefined) return known;
+    const found = await keptTrace?.(contextId);
     if (found?.namesVersion !== names.version || (found.isAbridged && !isOutline)) return undefined;
     const { records, contents, kept } = found;
     if (isOutline) {
@@ -212,7 +229,31 @@ export class ContextReads implements ConversationPort {
     return await this.#traceOf(contextId, records, contents, names);
   }
 
-  async #decodedTrace(contextId: string, names: NameTable): Promise<ReadTrace> {
+  #isShared(contextId: string): boolean {
+    const { sharedTraces } = this.#options;
+    return this.#progress.sharedTraces.has(contextId) || sharedTraces?.has(contextId) === true;
+  }
+
+  async #readTrace(contextId: string, names: NameTable): Promise<ReadTrace> {
+    const { sharedTraces, isUnchanged } = this.#options;
+    if (sharedTraces === undefined)
+      return await this.#traceFrom(await this.#decode(contextId, names), contextId, names);
+    const isShared = (reader: TraceReader): boolean => reader.namesConversations(sharedFromIds);
+    const own = this.#isShared(contextId) ? undefined : await this.#decode(contextId, names, isShared);
+    if (own !== undefined && !isShared(own.reader.format))
+      return await this.#traceFrom(own, contextId, names);
+    const known = this.#progress.sharedTraces.get(contextId)?.version;
+    if (known?.namesVersion === names.version && isUnchanged?.(contextId) === true) return known.trace;
+    return await this.#progress.useShared(sharedTraces, contextId, (entries, bytes) =>
+      this.#count(entries, bytes),
+    );
+  }
+
+  async #decode(
+    contextId: string,
+    names: NameTable,
+    stopsAt?: (reader: TraceReader) => boolean,
+  ): Promise<TraceProgress> {
     const { isOutline = false, outlineBytes = Infinity, wholeBytes } = this.#options;
     const progress: TraceProgress = this.#progress.traces.get(contextId) ?? {
       reader: newTraceReader(
@@ -225,7 +266,12 @@ export class ContextReads implements ConversationPort {
     };
     if (progress.namesVersion !== names.version) throw new OutdatedProgress();
     if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
-    if (this.#options.isUnchanged?.(contextId) !== true) await this.#advance(contextId, progress);
+    if (this.#options.isUnchanged?.(contextId) !== true)
+      await this.#advance(contextId, progress, { stops: () => stopsAt?.(progress.reader.format) === true });
+    return progress;
+  }
+
+  async #traceFrom(progress: TraceProgress, contextId: string, names: NameTable): Promise<ReadTrace> {
     const { reader } = progress;
     if (progress.trace === undefined || progress.trace.size !== (progress.last?.sequence ?? 0n))
       progress.trace = await this.#traceOf(contextId, reader.format.records, reader.conversation(), names);
@@ -256,14 +302,14 @@ export class ContextReads implements ConversationPort {
   async #advance<Format extends FormatReader>(
     contextId: string,
     progress: ContextProgress<Format>,
-    pointerIn?: PointerIn,
+    watch: EntryWatch,
   ): Promise<void> {
     const before = { ...this.#kept };
     const isResumed = progress.last !== undefined;
     const isCounted = this.#options.progress?.contextIds.has(contextId) === true;
     this.#options.progress?.contextIds.add(contextId);
     if (!isCounted) await this.#count(0, contextBytes);
-    if (!this.isCut) await this.#addEntries(contextId, progress, pointerIn);
+    if (!this.isCut) await this.#addEntries(contextId, progress, watch);
     const { isStale } = progress.reader.conversation();
     if (isStale && isResumed) throw new OutdatedProgress();
     if (isStale || this.#options.isOutline === true)
@@ -272,10 +318,14 @@ export class ContextReads implements ConversationPort {
     this.#progress.isResumable = false;
     progress.reader = progress.reader.restarted();
     progress.last = undefined;
-    await this.#advance(contextId, progress, pointerIn);
+    await this.#advance(contextId, progress, watch);
   }
 
-  async #addEntries(contextId: string, progress: ContextProgress, pointerIn?: PointerIn): Promise<void> {
+  async #addEntries(
+    contextId: string,
+    progress: ContextProgress,
+    { pointerIn, stops }: EntryWatch,
+  ): Promise<void> {
     const { reader, pointers } = progress;
     let { last } = progress;
     const entries =
@@ -295,11 +345,12 @@ export class ContextReads implements ConversationPort {
         if (reader.keptBytes === keptBytes) continue;
         const held = this.#count(reader.keptEntries - keptEntries, reader.keptBytes - keptBytes);
         if (held !== undefined) await held;
-        if (this.isCut) break;
+        if (this.isCut || stops?.() === true) break;
       }
     } finally {
       // The hash may be a view of its whole page.
       progress.last = last && { sequence: last.sequence, contentHash: new Uint8Array(last.contentHash) };
+      if (progress.last !== undefined) this.#options.progress?.ends.set(contextId, progress.last);
     }
   }
 

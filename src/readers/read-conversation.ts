@@ -6,7 +6,7 @@
 
 import { distinctRows } from "../core/attribute-names.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { evaluationsOfTrace } from "./feedback/evaluations.ts";
+import { evaluationsOfTrace } from "./feedback/trace-evaluations.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
 import type {
   Conversation,
@@ -108,31 +108,37 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
     project: read[0]?.project,
     changedFiles: joinedFiles(read.map(({ changedFiles }) => changedFiles)),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
+    isLinear: read.every(({ isLinear }) => isLinear),
+    lessons: read.flatMap(({ lessons = [] }) => lessons),
   };
 }
 
 export async function toldByTraces(
   id: string,
   traces: readonly ReadTrace[],
-  { pause, progress }: ReadOptions,
+  { pause, progress, isResumed }: ReadOptions,
 ): Promise<Told> {
   const spans = spansOfConversation(id, traces);
   const users = usersOfSpans(spans);
-  const telling = tellChats(id, spans, users, progress?.narrations);
+  const telling = tellChats(id, spans, users, { kept: progress?.narrations, isResumed });
   let step = telling.next();
   for (; step.done !== true; step = telling.next()) await pause?.();
   const arrival = arrivalOf(traces, spans, conversationSegmentOf(id));
-  const told = withLeftovers(step.value, arrival, progress?.shared.abridger?.hasShortened === true);
+  const told = withLeftovers(step.value, arrival, progress?.hasShortened === true);
   const [first] = traces;
   const segment = tracePrefixOf(id) === undefined ? conversationSegmentOf(id) : undefined;
   return {
     evaluations: traces.flatMap((trace) => evaluationsOfTrace(trace, segment)),
     users,
     attributeNames: distinctRows(traces.flatMap(({ attributeNames }) => attributeNames)),
-    spans: traces.flatMap((trace) => trace.spans),
+    // The list of a shared trace is divided already.
+    spans: traces.length === 1 && first !== undefined ? first.spans : traces.flatMap((trace) => trace.spans),
     messages: withEndings({ source: "otel", messages: told.messages.map(withTrueSpeaker) }),
     caveats: distinctCaveats([...traces, told].flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
+    isLinear: step.value.isLinear,
+    lessons: step.value.lessons,
+    claims: step.value.claims,
   };
 }
 

@@ -7,23 +7,37 @@
 import { LedgerError } from "../core/errors.ts";
 import { gauge } from "../core/memory-gauge.ts";
 import { shares } from "../core/memory-shares.ts";
-import { briefAbridgers, losslessAbridgers } from "./abridgement.ts";
+import { abridgersOf } from "./abridgement.ts";
 import type { Caveat } from "./caveat.ts";
 import type { Conversation } from "./conversation.ts";
+import type { Trace } from "./formats/otel/trace.ts";
 import type { Detail, Loan, Readers } from "./kept-readers.ts";
 import type { LedgerPort } from "./ledger-port.ts";
 import type { ContextReadOptions, ContextReads } from "./read-context.ts";
 import { readConversation } from "./read-conversation.ts";
-import { OutdatedProgress, ReadProgress } from "./read-progress.ts";
+import { type LastEntry, OutdatedProgress, ReadProgress } from "./read-progress.ts";
+import { sharedTracesOf } from "./shared-traces.ts";
 
 export interface Reading {
   /** Undefined unless the context is the main one of a conversation. It is only the beginning if `reads.isCut`. */
   readonly conversation: Conversation | undefined;
   readonly reads: ContextReads;
   readonly detail: Detail;
+  /** Those of a traced conversation. */
+  readonly traces: readonly Trace[] | undefined;
   /** What the readers keep. The port holds it until its release. */
   readonly kept: Readonly<ReadProgress["kept"]>;
+  /** The last entry of each member, if the conversation is linear, not abridged, and may be going on. */
+  readonly ends?: ReadonlyMap<string, LastEntry> | undefined;
+  /** Set by `readLean` if it has begun at the first entry. */
+  readonly startCause?: StartCause | undefined;
 }
+
+/**
+ * Why a reading has begun at the first entry. `unknown`: nothing was kept. `changed`: what was kept no longer stands. `irregular`: the
+ * new entries may change closed turns. `size`: it has to be abridged.
+ */
+export type StartCause = "unknown" | "changed" | "irregular" | "size";
 
 interface Attempt extends ContextReadOptions {
   /** The conversation that a refusal names. */
@@ -31,11 +45,12 @@ interface Attempt extends ContextReadOptions {
   readonly isShown?: boolean;
 }
 
-export const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers, brief: briefAbridgers };
 /** The memory for the objects and the step of an entry or a message. It only raises the number of entries that any server reads. */
 const entryBytesMin = 256;
 
 const recentMs = 10 * 60_000;
+/** A resume point takes far less memory than readers, so older conversations get one too. */
+const runningMs = 60 * 60_000;
 
 const comparedByEnds: Caveat = {
   kind: "cut",
@@ -51,19 +66,24 @@ const comparedByEnds: Caveat = {
 export async function readLean(port: LedgerPort, id: string, { cutsAtLimit = false } = {}): Promise<Reading> {
   using loan = await port.borrow(id);
   const { bytes, entries } = port.options;
+  let startCause: StartCause | undefined = loan.readers === undefined ? "unknown" : undefined;
   for (let readers = loan.readers ?? newReaders("whole", loan); ;) {
     const { detail, needsTexts } = readers;
     // After a cut no member is confirmed, so kept readers would give what is erased or withheld.
     const isLastAttempt = detail === "brief" && readers !== loan.readers;
     try {
-      return await readWith(port, id, loan, readers, {
+      const reading = await readWith(port, id, loan, readers, {
         bytes: detail === "whole" && needsTexts !== true ? Math.min(shares.smallReadBytes, bytes) : bytes,
         entries: Math.max(entries, Math.floor(bytes / entryBytesMin)),
         cutsAtLimit: cutsAtLimit && isLastAttempt,
       });
+      return { ...reading, startCause };
     } catch (error) {
+      startCause ??= error instanceof OutdatedProgress ? "changed" : "size";
       if (error instanceof OutdatedProgress) readers = newReaders("whole", loan);
       else if (!isTooLarge(error) || isLastAttempt) throw error;
+      else if (detail === "lossless" && readers.progress.mayShrinkAlone)
+        readers = newReaders(detail, loan, true);
       else readers = newReaders(detail === "whole" ? "lossless" : "brief", loan);
       if (!port.hasTurn) port.release();
     }
@@ -98,17 +118,19 @@ async function readTexts(port: LedgerPort, id: string, loan: Loan, attempt: Atte
     } catch (error) {
       // Kept readers may have more than this caller needs, such as members that it may not read.
       const mayFitAnew = readers === loan.readers && isTooLarge(error) && !readers.progress.isResumable;
-      if (!mayFitAnew && !(error instanceof OutdatedProgress)) throw error;
+      const readsAlone = isTooLarge(error) && readers.progress.mayShrinkAlone;
+      if (!mayFitAnew && !readsAlone && !(error instanceof OutdatedProgress)) throw error;
       await port.options.hold(-readers.progress.kept.bytes);
-      readers = newReaders("whole", loan);
+      readers = newReaders("whole", loan, readsAlone);
     }
   }
 }
 
-function newReaders(detail: Detail, { isKnown }: Loan): Readers {
+/** A brief reading may be cut at any entry, so it shares no trace. */
+function newReaders(detail: Detail, { isKnown }: Loan, readsAlone = detail === "brief"): Readers {
   // Near the memory limit few readers are kept.
   const packsSpans = isKnown && gauge.hasSpareRoom();
-  return { detail, progress: new ReadProgress(abridgersOf[detail](), { packsSpans }) };
+  return { detail, readsAlone, progress: new ReadProgress(abridgersOf[detail](), { packsSpans }) };
 }
 
 async function readWith(
@@ -124,7 +146,8 @@ async function readWith(
     if (unchanged.has(contextId)) port.noteProbe(contextId);
     return unchanged.has(contextId);
   };
-  const reads = port.reads(name, { ...options, progress, isUnchanged });
+  const sharedTraces = readers.readsAlone === true ? undefined : sharedTracesOf(port, detail);
+  const reads = port.reads(name, { ...options, progress, isUnchanged, sharedTraces });
   try {
     await reads.holdKept();
     unchanged = await port.unchangedAmong(progress.lastEntriesOfTraces);
@@ -135,7 +158,10 @@ async function readWith(
     );
     const conversation =
       read && detail === "brief" ? { ...read, caveats: [...read.caveats, comparedByEnds] } : read;
-    return { conversation, reads, detail, kept: { ...progress.kept } };
+    const mayGoOn =
+      read?.isLinear === true && detail === "whole" && (loan.isKnown || isRecent(read, runningMs));
+    const ends = mayGoOn ? new Map(progress.ends) : undefined;
+    return { conversation, reads, detail, traces: progress.told?.traces, kept: { ...progress.kept }, ends };
   } catch (error) {
     // A refusal or the end of the call comes between two entries, and leaves the readers fit for the next borrower.
     if (!progress.isResumable || !(error instanceof LedgerError || port.hasEnded)) progress.discard();
@@ -146,10 +172,10 @@ async function readWith(
 }
 
 /** By the messages' own times, which an import keeps. */
-function isRecent({ messages }: Conversation): boolean {
-  return Math.abs(Date.now() - Number((messages.at(-1)?.timeNs ?? 0n) / 1_000_000n)) < recentMs;
+function isRecent({ messages }: Conversation, ageMsMax: number = recentMs): boolean {
+  return Math.abs(Date.now() - Number((messages.at(-1)?.timeNs ?? 0n) / 1_000_000n)) < ageMsMax;
 }
 
-function isTooLarge(error: unknown): boolean {
+export function isTooLarge(error: unknown): boolean {
   return error instanceof LedgerError && error.facts.reason === "CONVERSATION_TOO_LARGE";
 }

@@ -178,9 +178,10 @@ function failureOf(part: Part): string | undefined {
   return part.kind === "notice" && part.isError === true ? part.text.slice(0, errorBytesMax) : undefined;
 }
 
-/** Joins two messages of one answer. If both have tokens, they are two calls: some providers repeat an id. */
+/** Joins two messages of one answer. If both have tokens or an error, they are two calls: providers and gateways may repeat an id. */
 function joined(first: Step | undefined, next: Step): Step | undefined {
   if (first === undefined || (first.tokens !== undefined && next.tokens !== undefined)) return undefined;
+  if (first.error !== undefined && next.error !== undefined && next.id !== undefined) return undefined;
   const continuation = first.continuation ?? [];
   continuation.push(next.message);
   const error = first.error ?? next.error;

@@ -17,13 +17,20 @@ import type { Conversation } from "./conversation.ts";
 import { isSuppliedByStore } from "./formats/otel/lack-caveats.ts";
 import { embeddingText, silentTraceText } from "./formats/otel/turns/wording.ts";
 import { type Message, noUser, type TokenKind } from "./message.ts";
+import { allowedSilenceMs } from "./running.ts";
 import { type Step, stepsOf } from "./steps.ts";
 import { openRequestsOf } from "./waiting.ts";
 
-type CountedStep = Pick<Step, "kind" | "status" | "isRoutine" | "tokens" | "cost">;
+type CountedStep = Pick<Step, "kind" | "status" | "isRoutine" | "tokens" | "cost" | "tool" | "error">;
 
 export interface TimedStep extends CountedStep {
   readonly timeMs: number;
+}
+
+interface SummedSteps {
+  readonly steps: readonly CountedStep[];
+  readonly spent: readonly CountedStep[];
+  readonly timesMs: readonly number[];
 }
 
 type Totals = Pick<
@@ -38,6 +45,8 @@ type Totals = Pick<
 
 /** Of the last answer, the last error and the open requests. The catalog stores them for each conversation. */
 const outcomeLengthMax = 120;
+/** A message that is dated further ahead has a wrong time. */
+const futureMsMax = 3_600_000;
 const nsPerMs = 1_000_000n;
 const timeMsMax = Math.floor(2 ** 63 / 1e6);
 
@@ -46,7 +55,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
   const { id, source, user = "", setTitle, members, messages, caveats, changedFiles } = conversation;
   const said = messages.filter(isSaid);
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
-  const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));
+  const otherTimesMs = otherTimesOf(said.map(timeMsOf), stepTimesMs);
   const waitsFor = excerptOf(openRequestsOf(conversation, steps).join(", "), outcomeLengthMax);
   const extent = extentOf([...stepTimesMs, ...otherTimesMs]);
   const unread = unreadPartsOf(conversation);
@@ -72,11 +81,35 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     unread,
     otherTimesMs,
     ...(changedFiles && { changedFiles }),
+    ...runOf(messages, summary),
     ...(setTitle && { titleSetAtNs: setTitle.timeNs }),
     ...(caveats.some(({ kind }) => kind === "shared") && {
       byUser: excerptsByUser(messages, steps, waitsFor),
     }),
   };
+}
+
+/** A streamed answer has the time of its beginning. */
+function runOf(
+  messages: readonly Message[],
+  { updatedAtNs }: ConversationSummary,
+): Pick<Line, "runsUntilMs"> {
+  const last = messages.findLast(({ isSideCall, dropped }) => isSideCall !== true && dropped === undefined);
+  if (last === undefined) return {};
+  const lastMs = last.isGrowing === true ? Number(updatedAtNs / nsPerMs) : timeMsOf(last);
+  const silenceMs = allowedSilenceMs(last);
+  return silenceMs > 0 && isTime(lastMs) ? { runsUntilMs: lastMs + silenceMs } : {};
+}
+
+/** Takes the lines of a chat's halves, of which the one with the newest message decides. */
+export function isRunning(lines: readonly Line[], nowMs: number): boolean {
+  const [newest] = lines.toSorted((a, b) => Number(b.summary.endedAtNs - a.summary.endedAtNs));
+  const { runsUntilMs = 0 } = newest ?? {};
+  return (
+    nowMs < runsUntilMs &&
+    runsUntilMs < nowMs + futureMsMax &&
+    lines.every(({ summary }) => summary.waitsFor === "")
+  );
 }
 
 export function titleExcerptOf(title = ""): string {
@@ -127,14 +160,13 @@ export function excerptsOfUser(
   };
 }
 
-/** Returns the summary with the numbers and times of some of its steps. */
+/** Returns the summary with the numbers of some of its steps. Only those of `spent` give their cost and tokens. */
 export function summaryOfSteps(
   summary: ConversationSummary,
-  steps: readonly TimedStep[],
+  { steps, spent, timesMs }: SummedSteps,
 ): ConversationSummary {
-  const totals = totalsOf(steps);
-  const lastError = totals.failed ? summary.lastError : "";
-  return { ...summary, ...totals, ...extentOf(steps.map(({ timeMs }) => timeMs)), lastError };
+  const lastError = excerptOf(lastErrorOf(steps), outcomeLengthMax);
+  return { ...summary, ...totalsOf(steps, spent), ...extentOf(timesMs), lastError };
 }
 
 export function summaryOf(conversation: Conversation): ConversationSummary {
@@ -188,6 +220,12 @@ function joinedProblem(halves: readonly ConversationSummary[]): string {
   return [...new Set(own)].filter(Boolean).join("; ");
 }
 
+/** Returns the value of `Line.otherTimesMs`. */
+export function otherTimesOf(saidMs: readonly number[], stepTimesMs: Iterable<number>): number[] {
+  const known = new Set(stepTimesMs);
+  return [...new Set(saidMs)].filter((ms) => isTime(ms) && !known.has(ms));
+}
+
 /** Returns the milliseconds at which something was said or failed, in no order. */
 export function ownTimesOf(lines: readonly Line[], steps: readonly TimedStep[]): number[] {
   const stepTimesMs = steps.map(({ timeMs }) => timeMs).filter(isTime);
@@ -224,12 +262,13 @@ function unreadPartsOf({ members }: Pick<Conversation, "members">): string {
   ].join("; ");
 }
 
-function totalsOf(steps: readonly CountedStep[]): Totals {
-  const costs = steps.flatMap(({ cost }) => cost ?? []);
+function totalsOf(steps: readonly CountedStep[], spent: readonly CountedStep[] = steps): Totals {
+  const costs = spent.flatMap(({ cost }) => cost ?? []);
   const sum = (part: TokenKind): bigint =>
-    unsigned(steps.reduce((total, { tokens }) => total + (tokens?.[part] ?? 0), 0));
+    unsigned(spent.reduce((total, { tokens }) => total + (tokens?.[part] ?? 0), 0));
   return {
-    turns: steps.filter(({ kind }) => kind === "user").length,
+    // As in usage, work that no question is recorded for is one turn.
+    turns: steps.filter(({ kind }) => kind === "user").length || Number(!steps.every(isEmbedding)),
     toolCalls: steps.filter(({ kind }) => kind === "tool").length,
     failures: steps.filter(({ status }) => status === "error").length,
     failed: steps.some(failsConversation),
@@ -240,6 +279,10 @@ function totalsOf(steps: readonly CountedStep[]): Totals {
     reasoningTokens: sum("reasoning"),
     cost: costs.length === 0 ? undefined : costs.reduce((total, cost) => total + cost),
   };
+}
+
+export function isEmbedding({ kind, tokens }: Pick<Step, "kind" | "tokens">): boolean {
+  return kind === "model" && tokens?.output === 0;
 }
 
 export function failsConversation({ status, isRoutine }: CountedStep): boolean {
@@ -259,7 +302,7 @@ function extentOf(
   };
 }
 
-function timeMsOf({ timeNs = 0n }: Message): number {
+export function timeMsOf({ timeNs = 0n }: Message): number {
   return Number(timeNs / nsPerMs);
 }
 
@@ -289,7 +332,7 @@ function lastAnswerOf(messages: readonly Message[]): Message | undefined {
   return answers.findLast(({ agent }) => agent === undefined || !subagents.has(agent)) ?? answers.at(-1);
 }
 
-function lastErrorOf(steps: readonly Step[]): string {
+function lastErrorOf(steps: readonly CountedStep[]): string {
   const { tool, error } = steps.findLast(failsConversation) ?? {};
   return [tool, error].filter(Boolean).join(": ");
 }

@@ -9,6 +9,7 @@ import { RefusalTrail } from "../record/access/refusal-trail.ts";
 import { RefusedSenders } from "../record/access/refused-senders.ts";
 import { Register } from "../record/access/register.ts";
 import { RevocationKeeper } from "../record/access/revocation-keeper.ts";
+import { covers, onContext } from "../record/access/scopes.ts";
 import { Sessions } from "../record/access/sessions.ts";
 import { Summarizer } from "../record/access/summarizer.ts";
 import { tokenCallers } from "../record/access/token-callers.ts";
@@ -35,6 +36,8 @@ export interface Access extends Feature {
   readonly misfit: Promise<ConfigError>;
   /** Tells if local programs need no token on the HTTP port. */
   readonly isOpen: () => boolean;
+  /** Tells if the token that an author stands for has that scope, even if it has ended; undefined for any other author. */
+  readonly mayAppend: (author: string, contextId: string) => Promise<boolean | undefined>;
 }
 
 const startMs = 2000;
@@ -93,6 +96,11 @@ export function accessFeature(
     gates: { grpc: gate(config.grpc), http: gate(config.http) },
     misfit: misfit.promise,
     isOpen: () => isOpenTo(requirement.policyAt(config.http), { header: () => undefined }),
+    async mayAppend(author, contextId) {
+      await register.refresh();
+      const token = register.tokens.values().find((each) => each.author === author);
+      return token && covers(token.scopes, onContext("append", contextId));
+    },
     services: [accessService(issuer)],
     metrics: () => accessLines(trail.byReason, refusedSenders.byReason),
     checks,

@@ -9,10 +9,12 @@ import { CatalogJob } from "../indexes/catalog/catalog-job.ts";
 import { Catalog } from "../indexes/catalog/catalog.ts";
 import { catalogRevision } from "../indexes/catalog/manifest.ts";
 import type { CatalogReading } from "../indexes/catalog/progress.ts";
+import type { RowCounts } from "../indexes/catalog/refresher.ts";
 import { startStaleUsersJob } from "../indexes/catalog/stale-users-job.ts";
 import { erasedAmong } from "../indexes/catalog/erased-contexts.ts";
 import { StoreFeed } from "../indexes/catalog/store-feed.ts";
-import { metricLines } from "../system/exposition.ts";
+import type { SmallReader } from "../indexes/catalog/stored-small-contexts.ts";
+import { by, metricLines } from "../system/exposition.ts";
 import type { Check } from "../api/rpc/health-service.ts";
 import { RememberingCatalog } from "../record/store/catalog/remembering-catalog.ts";
 import { systemRandom } from "../system/system-clock.ts";
@@ -22,7 +24,7 @@ import { within } from "../system/tasks/within.ts";
 import { cpuMs, measureMs, stopTimeoutMs } from "./derived-indexes.ts";
 import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
-import { createReadingThreads, readingThreadCount } from "./conversation-threads.ts";
+import { backgroundThreadCount, createReadingThreads, readingThreadCount } from "./conversation-threads.ts";
 import { findMemoryLimit } from "../system/memory-limit.ts";
 
 export interface CatalogFeature extends Feature {
@@ -79,7 +81,7 @@ export function catalogFeature(server: Foundation): CatalogFeature {
     early: [{ name: partName, stopTimeoutMs, start }],
     started: measure,
     measure,
-    metrics: () => catalogLines(progress.reading),
+    metrics: () => catalogLines(progress.reading, catalog.refresher.counts),
     amendCheck: (check) => (check.name === partName ? withProgress(check, progress.reading) : check),
     report: () => ({ catalog: progress.reading }),
   };
@@ -92,7 +94,8 @@ function catalogOf(server: Foundation): Catalog {
   // Without gossip, the uncommitted entries of a former node's replicas never become readable.
   const readableSizeOf = (contextId: string): number | undefined =>
     extension?.isShared(contextId) === true ? undefined : local.readableSizeOf(contextId);
-  const threadCount = readingThreadCount(config.readingThreads, findMemoryLimit(config.memoryMib).bytes);
+  const memoryBytes = findMemoryLimit(config.memoryMib).bytes;
+  const threadCount = readingThreadCount(config.readingThreads, memoryBytes);
   if (threadCount < (config.readingThreads ?? 0))
     log.warn("the memory limit allows fewer threads than --reading-threads asks for", {
       threads: threadCount,
@@ -102,10 +105,11 @@ function catalogOf(server: Foundation): Catalog {
   // A server without reading threads may have little memory.
   const sharesReads = cluster !== undefined || (postgres !== undefined && threadCount > 0);
   const parts = {
-    threads: createReadingThreads(threadCount, log),
+    threads: createReadingThreads(threadCount, log, backgroundThreadCount(threadCount, memoryBytes)),
     store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
+    smallReader: cluster === undefined && postgres === undefined ? smallReaderOf(server) : undefined,
     attributeNames: server.attributeNames,
     // A server with another revision or generation may be unable to use the stored catalog.
     share: server.shareOf(`catalog ${catalogRevision} ${config.indexGeneration}`),
@@ -122,6 +126,14 @@ function catalogOf(server: Foundation): Catalog {
   return new Catalog(parts, draining);
 }
 
+/** The file of a former node may have entries that were never committed. */
+function smallReaderOf({ extension, readerThread }: Foundation): SmallReader {
+  return {
+    smallContexts: async (ids) =>
+      (await extension?.mayHaveShared()) === true ? undefined : await readerThread.reads.smallContexts(ids),
+  };
+}
+
 function fileCatalogOf({ storage, notices }: Foundation): RememberingCatalog {
   const store = new RememberingCatalog(storage.store);
   store.onDamage = (damage) => {
@@ -132,13 +144,19 @@ function fileCatalogOf({ storage, notices }: Foundation): RememberingCatalog {
   return store;
 }
 
-export function catalogLines(reading: CatalogReading | undefined): string {
+export function catalogLines(reading: CatalogReading | undefined, counts: RowCounts): string {
   return metricLines({
     catalog_lag: ["Contexts and entries that the catalog has yet to read.", reading?.lag],
     catalog_outdated_rows: [
       "Conversations that an earlier version has read, and that wait to be read again.",
       reading && (reading.outdated ?? 0),
     ],
+    catalog_rows_read_total: ["Contexts that this server has read for the catalog.", counts.read],
+    catalog_readings_from_start_total: [
+      "Conversations that this server has read from their first entry for the catalog.",
+      by("cause", counts.fromStart),
+    ],
+    catalog_rows_taken_total: ["Rows of the catalog that this node has taken from others.", counts.taken],
   });
 }
 

@@ -55,12 +55,9 @@ export function consumerLines({ consumers, lags }: LagReading): string {
     lags.map(([consumer, lag]) => ({ labels: { consumer }, value: lag[unit] }));
   return metricLines({
     consumers: ["Consumers with a saved position.", consumers],
-    consumer_lag_entries: [
-      "Entries after the saved position, of the consumers that lag most.",
-      byConsumer("entries"),
-    ],
+    consumer_lag_entries: ["Entries that wait, of the consumers that lag most.", byConsumer("entries")],
     consumer_lag_seconds: [
-      "Age of the first entry after the saved position, of the same consumers.",
+      "Age of the first entry that waits, of the same consumers.",
       byConsumer("seconds"),
     ],
   });

@@ -10,6 +10,7 @@ import { extractTask } from "../answers/evidence/extract/serve.ts";
 import { feedbackListTask, feedbackPlaceTask, titlePlaceTask } from "../answers/feedback/feedback-tasks.ts";
 import { inputsTask } from "../answers/inputs/inputs-task.ts";
 import { releaseChangesTask } from "../answers/inputs/release-call.ts";
+import { traceListsTask } from "../answers/pointers/trace-lists.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
 import { namesTask } from "../indexes/catalog/name-scans.ts";
@@ -42,6 +43,7 @@ const tasks = [
   extractTask,
   questionsTask,
   keptOutlineTask,
+  traceListsTask,
 ];
 
 inheritMemoryLimit();

@@ -21,7 +21,7 @@ import type { Foundation } from "./foundation.ts";
 
 export interface DerivedIndexSpec<Entry extends LedgerEntry> extends Pick<
   IndexParts,
-  "name" | "definition" | "onlyKeeps" | "indexStore" | "engine"
+  "name" | "definition" | "onlyKeeps" | "indexStore" | "engine" | "background" | "buildingReader"
 > {
   readonly builder: BatchBuilder<Entry>;
   /** Called when the server stops, after the job. */

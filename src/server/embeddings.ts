@@ -60,6 +60,7 @@ export function embeddingsFeature(server: Foundation, words: SearchIndexFeature)
     onlyKeeps: config.embed.length === 0,
     indexStore: derived.parts.indexStore,
     engine,
+    background: derived.parts.background,
     builder: embeddingsBuilder(engine, embedders),
   });
   const modelCheck = new ModelCheck(feature.derived, engine);

@@ -24,6 +24,7 @@ import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
 import { groupsFeature } from "./groups.ts";
 import { postgresFeature } from "./on-postgres.ts";
+import { type PointerRepair, pointerRepairFeature } from "./pointer-repair.ts";
 import { searchIndexFeature } from "./search-index.ts";
 import { keptTextsOf } from "./searched-texts.ts";
 import { keptUsagePartsOf } from "./usage-parts.ts";
@@ -39,7 +40,7 @@ export interface Features {
   readonly searcher: Searcher;
   readonly scans: ScanPool;
   readonly conversationErasures: ErasureFeature["conversations"];
-  readonly evaluationsOf: ErasureFeature["evaluationsOf"];
+  readonly receiving: PointerRepair["receiving"];
   readonly prices: Prices;
   readonly attributes: Attributes;
   readonly walker: Walker;
@@ -81,12 +82,21 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   scans.threads = threads;
   scans.usageParts = keptUsagePartsOf(server, conversations.catalog);
   scans.attributeNames = attributeNames;
+  scans.fetchesTogether = server.postgres !== undefined;
   const erasure = erasureFeature(server, quotas.charges, {
     scans,
     searcher,
     attributeNames,
     catalog: conversations.catalog,
   });
+  const pointers = pointerRepairFeature(
+    server,
+    {
+      evaluationsOf: erasure.evaluationsOf,
+      mayAppend: access.mayAppend,
+    },
+    conversations.catalog.parts,
+  );
   const features = [
     postgresFeature(server),
     // Before erasure, so that its thread ends after the last erasure has.
@@ -95,6 +105,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     conversations,
     erasure,
     server.extension,
+    pointers,
     groupsFeature(server),
     workers,
     backupsFeature(server),
@@ -118,7 +129,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       clock: server.clock,
     }),
     conversationErasures: erasure.conversations,
-    evaluationsOf: erasure.evaluationsOf,
+    receiving: pointers.receiving,
     catalog: conversations.catalog,
     walker: new Walker({
       index,

@@ -45,7 +45,7 @@ export interface Listeners {
 /** Returns the two listeners, which do not listen yet. Throws ConfigError if a file of TLS cannot be used. */
 export function listenerParts(
   server: Foundation,
-  { features, gates, ...engines }: Features,
+  { features, gates, receiving: unguarded, ...engines }: Features,
   parts: Pick<RouterParts, "readiness" | "shutdown" | "answers"> & { readonly metrics: PrometheusMetrics },
 ): Listeners & { readonly httpBound: ConnectionBound } {
   const { config, log, notices, ledger } = server;
@@ -53,9 +53,6 @@ export function listenerParts(
   const budget = requestBudget();
   const { compressAnswers } = config;
   const services = features.flatMap((feature) => feature.services ?? []);
-  const { attributeNames } = server;
-  const erasures = server.extension?.erasures ?? server.local.erasures;
-  const unguarded = { ledger, attributeNames, erasures, evaluationsOf: engines.evaluationsOf };
   const handlers = createRpcHandlers({
     ...parts,
     ...engines,

@@ -1,5 +1,5 @@
 /**
- * Entry file of the Worker that reads the ledger file for the scrub and the indexes, on a connection of its own.
+ * Entry file of the Worker of `reader-thread.ts`. It reads the ledger file on a connection of its own.
  *
  * @module
  */
@@ -11,11 +11,18 @@ import { workOf } from "../record/damage/scrub-pace.ts";
 import { inTurns } from "../record/damage/scrubber.ts";
 import { bareVerification } from "../record/damage/verification.ts";
 import { readBatch } from "../indexes/derived/batch.ts";
+import { buildBatch } from "../indexes/derived/built-batch.ts";
+import { readSmallContexts } from "../indexes/catalog/stored-small-contexts.ts";
+import { editionOf, type SegmentSet } from "../indexes/derived/segments.ts";
+import type { BackgroundEngine, ReadRows } from "../indexes/search/index/engine-port.ts";
+import { createEngine } from "../indexes/search/segments/engine.ts";
+import { lowerThreadPriority } from "../system/thread-priority.ts";
 import { loadHasher } from "../hash/load-hasher.ts";
 import type { Store } from "../record/ledger/store-port.ts";
 import { serveEngine } from "../indexes/search/index/engine-worker-server.ts";
 import { SqliteReader } from "../record/store/sqlite-reader.ts";
-import { readsOf } from "../record/store/sqlite-store.ts";
+import { SqliteIndexes } from "../record/store/indexes/sqlite-indexes.ts";
+import { type IndexFile, readsOf } from "../record/store/sqlite-store.ts";
 import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { fileKey, type ThreadReads } from "./reader-thread.ts";
@@ -33,7 +40,7 @@ async function read<T>(work: (reader: SqliteReader) => T): Promise<T> {
   }
 }
 
-function threadReads(hasher: Hasher): ThreadReads {
+function threadReads(hasher: Hasher, engine: BackgroundEngine): ThreadReads {
   const head: Store["head"] = (contextId) => read((reader) => reader.head(contextId));
   const store = { ...readsOf(read), head } as Partial<Store> as Store;
   const verification = bareVerification(store, hasher);
@@ -57,8 +64,11 @@ function threadReads(hasher: Hasher): ThreadReads {
       return page.at(-1)?.contextId;
     },
     batch: (manifest, limits, hasRemovals) => readBatch({ ...source, hasRemovals }, manifest, limits),
+    builtBatch: (manifest, limits, hasRemovals) =>
+      buildBatch({ ...source, hasRemovals }, engine, manifest, limits),
     isOrderIntact: async (pace) => (await orderFault(store, pace)) === undefined,
-    async release(isFinal) {
+    smallContexts: (ids) => readSmallContexts(store, ids),
+    async disconnect(isFinal) {
       connection?.close();
       connection = undefined;
       if (isFinal) file = undefined;
@@ -67,5 +77,26 @@ function threadReads(hasher: Hasher): ThreadReads {
   };
 }
 
+/** Reads the rows of segments from the file while that is open, which spares the main thread. */
+function ownRowsOr(readRows: ReadRows): ReadRows {
+  const own = new SqliteIndexes(readsOf(read) as Partial<IndexFile> as IndexFile);
+  return (index, rows) => (connection === undefined ? readRows(index, rows) : own.read(index, rows));
+}
+
+/** It keeps no rows of a set after the call, because no erasure tells it to drop them. */
+function backgroundEngine(readRows: ReadRows): BackgroundEngine {
+  const engine = createEngine(readRows);
+  const drop = (set: SegmentSet) => () => engine.release(set.segments.map(editionOf));
+  return {
+    ...engine,
+    contents: (set) => engine.contents(set).finally(drop(set)),
+    merge: (set, ...args) => engine.merge(set, ...args).finally(drop(set)),
+  };
+}
+
 inheritMemoryLimit();
-serveEngine(() => loadHasher().then(threadReads));
+lowerThreadPriority();
+serveEngine(async (readRows) => {
+  const engine = backgroundEngine(ownRowsOr(readRows));
+  return { ...engine, ...threadReads(await loadHasher(), engine) };
+});

@@ -1,5 +1,6 @@
 /**
- * The main thread's side of the Worker that reads the ledger file for the scrub and the indexes.
+ * The main thread's side of the Worker that does background work at a low priority: it reads the ledger file for the scrub, the
+ * indexes and the catalog, and builds and merges segments.
  *
  * @module
  */
@@ -11,7 +12,12 @@ import { shares } from "../core/memory-shares.ts";
 import type { Clock } from "../core/ports.ts";
 import type { Screener } from "../record/damage/scrubber.ts";
 import type { BatchReader } from "../indexes/derived/batch.ts";
-import type { OpenStore } from "../record/ledger/store-port.ts";
+import type { BuildingReader } from "../indexes/derived/built-batch.ts";
+import type { SmallReader } from "../indexes/catalog/stored-small-contexts.ts";
+import type { BackgroundEngine, ReadRows } from "../indexes/search/index/engine-port.ts";
+import { type OpenStore, StoreError } from "../record/ledger/store-port.ts";
+import { within } from "../system/tasks/within.ts";
+import { keepCollectorHelpers } from "../system/thread-priority.ts";
 import {
   EngineCrashError,
   entryUrl,
@@ -19,57 +25,97 @@ import {
   type Thread,
 } from "../indexes/search/index/engine-worker.ts";
 
-export interface ThreadReads extends Screener, BatchReader {
+type FileReads = Screener & BatchReader & BuildingReader & SmallReader;
+
+export interface ThreadReads extends FileReads {
   /** Drops the connection with its caches. If `isFinal`, no read opens another. */
-  release(isFinal: boolean): Promise<void>;
+  disconnect(isFinal: boolean): Promise<void>;
 }
 
+type StartedThread = ThreadReads & BackgroundEngine & Thread;
+
 export const fileKey = "ledger file";
-/** A smaller ledger is not worth the memory of a thread. */
+/** A smaller ledger is not worth the memory of another connection. */
 const entriesMin = 4096;
-/** After a failure the main thread reads by itself for so long. */
+/** After a failure other threads do the work for so long. */
 const restMs = 10_000;
+/** An erasure waits no longer for a thread that is busy or starved. */
+const forgetMsMax = 50;
 
 export type ReaderThread = ReturnType<typeof createReaderThread>;
 
-export function createReaderThread(clock: Pick<Clock, "monotonicMs">, log: Log) {
+export function createReaderThread(clock: Pick<Clock, "monotonicMs" | "after">, log: Log) {
   let attached: OpenStore | undefined;
-  let thread: (ThreadReads & Thread) | undefined;
+  let thread: StartedThread | undefined;
+  let readIndexRows: ReadRows | undefined;
+  let hasRead = false;
   let restsUntilMs = 0;
-  const call = async (name: keyof ThreadReads, ...args: unknown[]): Promise<unknown> => {
-    const [store, file] = [attached, attached?.sharedFile?.()];
-    const isMemoryScarce = shares.contextsCached < limits.contextsCachedMax;
-    if (store === undefined || file === undefined || isMemoryScarce || clock.monotonicMs() < restsUntilMs)
-      return;
-    if (thread === undefined && ((await store.order()).end < entriesMin || attached !== store)) return;
-    setEnvironmentData(fileKey, file);
+  /** Set if the thread rests because it has ended. */
+  let crash: EngineCrashError | undefined;
+  const isMemoryScarce = (): boolean => shares.contextsCached < limits.contextsCachedMax;
+  const started = (): StartedThread => {
+    if (attached === undefined) throw new StoreError("closed", "the store is closed");
+    keepCollectorHelpers();
+    setEnvironmentData(fileKey, attached.sharedFile?.());
     const url = entryUrl("server/reader-thread-entry.ts");
-    thread ??= startThread("the background reader", url) as ThreadReads & Thread;
-    return await Reflect.apply(thread[name], thread, args);
+    return (thread ??= startThread("the background work", url, readIndexRows) as StartedThread);
+  };
+  const read = async (name: keyof FileReads, args: unknown[]): Promise<unknown> => {
+    const store = attached;
+    if (store?.sharedFile?.() === undefined || isMemoryScarce() || clock.monotonicMs() < restsUntilMs) return;
+    if (!hasRead && ((await store.order()).end < entriesMin || attached !== store)) return;
+    hasRead = true;
+    return await Reflect.apply(started()[name], undefined, args);
   };
   const rest = (error: unknown): void => {
     restsUntilMs = clock.monotonicMs() + restMs;
-    if (error instanceof EngineCrashError) log.warn(error.message);
+    crash = error instanceof EngineCrashError ? error : undefined;
+    if (crash !== undefined) log.warn(crash.message);
   };
   const methodOf =
-    (name: keyof ThreadReads) =>
+    (name: keyof FileReads) =>
     (...args: unknown[]) =>
-      call(name, ...args).catch(rest);
+      read(name, args).catch(rest);
+  const onThread = async <Result>(work: (thread: StartedThread) => Promise<Result>): Promise<Result> => {
+    if (crash !== undefined && clock.monotonicMs() < restsUntilMs) throw crash;
+    try {
+      return await work(started());
+    } catch (error) {
+      if (error instanceof EngineCrashError) rest(error);
+      throw error;
+    }
+  };
+  const engine: BackgroundEngine = {
+    build: (...args) => onThread((each) => each.build(...args)),
+    buildUnstored: (...args) => onThread((each) => each.buildUnstored(...args)),
+    contents: (set) => onThread((each) => each.contents(set)),
+    merge: (...args) => onThread((each) => each.merge(...args)),
+    release: async (segments) => await thread?.release(segments),
+    forgetTexts: async () => await thread?.forgetTexts(),
+  };
   return {
     /** Each resolves with undefined if the thread is not in use or has failed. */
-    reads: new Proxy({} as Screener & BatchReader, { get: (_, name: keyof ThreadReads) => methodOf(name) }),
+    reads: new Proxy({} as FileReads, { get: (_, name: keyof FileReads) => methodOf(name) }),
+    /** Call it once, before `attach`. Returns undefined if the memory is too scarce for the thread. */
+    engineOn(readRows: ReadRows): BackgroundEngine | undefined {
+      readIndexRows = readRows;
+      return isMemoryScarce() ? undefined : engine;
+    },
     attach(store: OpenStore): void {
       attached = store;
     },
     /** Call it before the store is closed: the last connection to close must be the writer's. */
     async detach(): Promise<void> {
-      const ending = thread;
+      const [ending, isConnected] = [thread, hasRead];
       attached = thread = undefined;
+      hasRead = false;
       // A thread that is ended in a transaction would keep its lock.
-      await ending?.release(true).catch(rest);
+      if (isConnected) await ending?.disconnect(true).catch(rest);
       await ending?.close();
     },
-    /** Takes erased entries out of the thread's memory. */
-    forget: async (): Promise<void> => await thread?.release(false).catch(rest),
+    /** Takes erased entries out of the thread's memory, before any later read. */
+    async forget(): Promise<void> {
+      if (hasRead && thread) await within(clock, forgetMsMax, thread.disconnect(false).catch(rest), () => {});
+    },
   };
 }

@@ -3,6 +3,7 @@ import type { Log, Notices } from "../core/log.ts";
 import type { DamageObserver, DateObserver } from "../record/ledger/observer.ts";
 import type { Check } from "../api/rpc/health-service.ts";
 import type { SupervisionEvent } from "../system/supervisor/spec.ts";
+import { NoRoomError } from "../record/ledger/store-port.ts";
 
 export function logSupervision(log: Log, event: SupervisionEvent): void {
   const { kind, path } = event;
@@ -86,7 +87,7 @@ export class RefusalLog {
     this.#toldMs = this.#refusedMs;
     log.error("appends are refused, because the disk does not take them", {
       reason: facts.reason,
-      detail: asError(cause).message,
+      detail: (cause instanceof NoRoomError ? cause.figures : undefined) ?? asError(cause).message,
     });
   }
 

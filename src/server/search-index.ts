@@ -1,6 +1,6 @@
 import { normalPatterns } from "../core/index-patterns.ts";
 import type { EntryIndex } from "../indexes/search/index-port.ts";
-import type { IndexEngine } from "../indexes/search/index/engine-port.ts";
+import type { IndexEngine, ReadRows } from "../indexes/search/index/engine-port.ts";
 import { startEngineWorker } from "../indexes/search/index/engine-worker.ts";
 import { searchIndexName, wordsBuilder, wordsDefinition } from "../indexes/search/index/word-index.ts";
 import { StoreIndex } from "../indexes/search/index/store-index.ts";
@@ -18,7 +18,9 @@ export interface SearchIndexFeature extends DerivedIndexFeature {
 /** The index of words. With `--index none` it still takes part in erasures, and its thread starts only if a call needs it. */
 export function searchIndexFeature(server: Foundation): SearchIndexFeature {
   const indexStore = server.postgres?.indexes ?? new SqliteIndexes(server.storage.store);
-  const engine = startEngineWorker((name, rows) => indexStore.read(name, rows));
+  const readRows: ReadRows = (name, rows) => indexStore.read(name, rows);
+  const engine = startEngineWorker(readRows);
+  const background = server.readerThread.engineOn(readRows);
   const feature = derivedIndexFeature(server, {
     name: searchIndexName,
     definition: {
@@ -27,7 +29,9 @@ export function searchIndexFeature(server: Foundation): SearchIndexFeature {
     },
     indexStore,
     engine,
-    builder: wordsBuilder(engine),
+    background,
+    buildingReader: server.readerThread.reads,
+    builder: wordsBuilder(engine, background),
     async close() {
       index.close();
       await engine.close();

@@ -58,13 +58,13 @@ export function withWays(server: ServerProcess, adminToken: string): GuardedServ
 }
 
 /** Returns the token in the data directory of a server, if it has one. */
-export function savedTokens({ data }: ServerProcess): string[] {
+export function savedTokens({ data }: Pick<ServerProcess, "data">): string[] {
   const path = `${data}/admin.token`;
   return existsSync(path) ? [readFileSync(path, "utf8").trim()] : [];
 }
 
 /** Waits until one of the servers of a ledger has saved its first token. */
-export function firstToken(...servers: ServerProcess[]): Promise<string> {
+export function firstToken(...servers: Pick<ServerProcess, "data">[]): Promise<string> {
   return until("the first token", () => servers.flatMap(savedTokens)[0]);
 }
 

@@ -177,15 +177,15 @@ test("a narrow token has at most 1,000 valid descendants, which can be revoked w
 }, 60_000);
 
 test.each(["converge-ledger/access", "converge-ledger/new"])("no scope changes %s", async (contextId) => {
-  for (const method of [
-    "context.v1.ContextService/Append",
-    "context.v1.ContextService/Load",
-    "ledger.v1.ErasureService/Erase",
-  ]) {
+  for (const [method, fields] of Object.entries({
+    "context.v1.ContextService/Append": { key: "issued" },
+    "context.v1.ContextService/Load": {},
+    "ledger.v1.ErasureService/Erase": { whole: true },
+  })) {
     const headers = { ...bearer(server.adminToken), "content-type": "application/json" };
     const answer = await ask(`/converge.${method}`, headers, {
       method: "POST",
-      body: JSON.stringify({ contextId, key: "issued", whole: true }),
+      body: JSON.stringify({ contextId, ...fields }),
     });
     expect(await answer.text()).toMatch(/CONTEXT_ID_RESERVED|CONTEXT_NOT_FOUND/);
   }

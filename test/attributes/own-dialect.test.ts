@@ -163,7 +163,7 @@ describe("messages and calls", () => {
   test("a question and a model that are copied to a tool's span leave it a tool with its arguments", () => {
     const record = read(names, { q: "Why?", m: "gpt-4.1", t: "look_up", args: '{"order":1}' });
     expect(factsOf(record, 0n)).toMatchObject({ kind: "tool", tool: "look_up" });
-    expect(contentsOf(record, []).input).toMatchObject({ messages: [], value: { order: 1 } });
+    expect(contentsOf(record, []).input).toMatchObject({ messages: [], value: '{"order":1}' });
   });
 
   test("a usage object and a cost are read", () => {

@@ -8,6 +8,7 @@ import { attributesContextId } from "../../src/core/own-contexts.ts";
 import { dayMs } from "../../src/core/time-text.ts";
 import { serviceMessageOf } from "../../src/readers/attribute-names/name-messages.ts";
 import { inLanes } from "../../src/system/in-lanes.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { otlpRequestsOf } from "../console/recorded-traces.ts";
 import { cli, type Outcome, verify } from "../conversations/evidence-data.ts";
 import { citedReadingIn, withoutSeal, withReading } from "../conversations/evidence-forgery.ts";
@@ -20,7 +21,7 @@ const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 const server = await startInProcessServer(workerUrl, { auth: "always", logIntervalMs: "100" });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
-const admin = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const admin = await firstToken(server);
 const client = createLedgerClient({ url, token: admin });
 const key = await server.server.logKey();
 

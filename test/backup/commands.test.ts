@@ -12,6 +12,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 import { backupLine, contentsOf, fails, succeeds, unpacked } from "./backup-world.ts";
+import { photoNamed } from "../store/repeating-rows.ts";
 import { lacksS3, startS3 } from "./s3-server.ts";
 
 setDefaultTimeout(6 * patienceMs);
@@ -227,6 +228,26 @@ test.skipIf(lacksS3)("S3 gets no key unasked, and loses erased entries (needs rc
   await using restored = await startServerProcess({ data: at("from-s3") });
   const contents = await contentsOf(server.url);
   await until("it is the same", async () => Bun.deepEquals(await contentsOf(restored.url), contents));
+});
+
+test.skipIf(lacksS3)("S3 has a photo once, until its last reference is erased (needs rclone)", async () => {
+  await using s3 = await startS3(at("shared-s3"));
+  await using server = await startServerProcess();
+  const client = createLedgerClient({ url: server.url });
+  const [place, photo] = ["s3://backups/ledger", photoNamed("photo")];
+  const copiesAfterBackup = async (): Promise<number> => {
+    await succeeds(["backup", place, "--url", server.url], s3.env);
+    return unpacked(at("shared-s3/backups/ledger")).split(photo.slice(30_000, 30_020)).length - 1;
+  };
+  for (const trace of ["first", "second"]) {
+    await client.append(trace, "span", `${trace} ${photo}`);
+    expect(await copiesAfterBackup()).toBe(1);
+  }
+  await client.erase("first", "all");
+  expect(await copiesAfterBackup()).toBe(1);
+  await succeeds(["backup", "verify", place, "--offline"], s3.env);
+  await client.erase("second", "all");
+  expect(await copiesAfterBackup()).toBe(0);
 });
 
 releaseTest("backups under load, some of them killed, have all that was acknowledged", async () => {

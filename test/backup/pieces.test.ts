@@ -8,6 +8,7 @@ import { formatManifest } from "../../src/record/backup/manifest.ts";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { ManifestSchema } from "../../src/gen/converge/backup/v1/files_pb.ts";
 import { erase, shape } from "../erasure/erasing.ts";
+import { photoNamed } from "../store/repeating-rows.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendMany, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
@@ -33,6 +34,13 @@ async function failLate(
   expect(await failureText(server.take({ calls, place: { write } }))).toContain(error.message);
   return leftoverPieces(await server.place.list()).map(({ name }) => name);
 }
+
+test("a piece has a photo once, however far apart its repeats are", async () => {
+  using server = await memoryServer();
+  const photo = photoNamed("photo", 1_800_000);
+  for (const contextId of ["a", "b", "d"]) await append(server.ledger, contextId, { payload: photo });
+  expect((await server.take()).bytes).toBeWithin(1_800_000, 2_000_000);
+});
 
 describe("the pieces of a failed run", () => {
   const gaveUp = new Error("gave up");

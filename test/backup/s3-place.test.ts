@@ -137,6 +137,20 @@ describe("a request", () => {
     expect(await s3.place.isPrivate("a")).toBe(false);
   });
 
+  test.each(["SecondLevelDomainForbidden", "PathStyleDomainForbidden"])(
+    "names the bucket in the host from the refusal %s on",
+    async (code) => {
+      const answer = ({ url }: Sent): Response =>
+        url.host === "s3.example.org" ? refusal(403, code) : new Response("found");
+      using s3 = bucket(answer, { AWS_ENDPOINT_URL: "https://s3.example.org" });
+      await Promise.all([s3.place.write("a", text), s3.place.write("a", text)]);
+      expect(await s3.place.read("a")).toEqual(encodeUtf8("found"));
+      const [first, , third, , last] = s3.requests.map(({ url }) => url.href);
+      const [, name = "", key] = /\.org\/([^/]+)\/(.*)/.exec(first ?? "") ?? [];
+      expect([third, last]).toEqual([0, 1].map(() => `https://${name}.s3.example.org/${key}`));
+    },
+  );
+
   test.each([
     [403, "AccessDenied"],
     [404, "NoSuchBucket"],

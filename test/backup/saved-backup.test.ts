@@ -1,5 +1,6 @@
 import { expect, spyOn, test } from "bun:test";
 import { FileWriter } from "../../src/record/backup/file-writer.ts";
+import { ValueSharer } from "../../src/record/backup/values/value-sharer.ts";
 import { formatManifest, parseManifest } from "../../src/record/backup/manifest.ts";
 import { openBackup, readPacked } from "../../src/record/backup/saved-backup.ts";
 import { limits } from "../../src/core/limits.ts";
@@ -67,14 +68,15 @@ test("a manifest above the size limit is not read", async () => {
 test("a file is not unpacked beyond the size limit", async () => {
   using server = await memoryServer();
   const packed = Bun.zstdCompressSync(new Uint8Array(limits.backupFileBytesMax + 1), { level: 1 });
-  const file = await new FileWriter(server.place, "000001-01234567").file("piece", packed);
+  using sharer = new ValueSharer(server.place, []);
+  const file = await new FileWriter(server.place, "000001-01234567", sharer).file("piece", packed);
   expect(await failureText(readPacked(server.place, file, PieceSchema))).toContain(
     `larger than ${limits.backupFileBytesMax} bytes`,
   );
 });
 
 test("a manifest of a later format is refused as such", () => {
-  expect(() => parseManifest(encodeUtf8("converge-ledger-backup 2 00\n"), hasher)).toThrow("a later version");
+  expect(() => parseManifest(encodeUtf8("converge-ledger-backup 3 00\n"), hasher)).toThrow("a later version");
 });
 
 test("a signed manifest is refused if its node id is malformed", async () => {

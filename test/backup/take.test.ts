@@ -2,6 +2,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { describe, expect, spyOn, test } from "bun:test";
 import type { BackupServer } from "../../src/record/backup/backup-ports.ts";
 import { FileWriter } from "../../src/record/backup/file-writer.ts";
+import { ValueSharer } from "../../src/record/backup/values/value-sharer.ts";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { runOf } from "../../src/record/backup/runs.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
@@ -216,7 +217,8 @@ describe("a backup", () => {
   test("fails if a piece is lost while the next one is fetched", async () => {
     using server = await memoryServer();
     spyOn(server.place, "write").mockRejectedValueOnce(new Error("no space"));
-    const writer = new FileWriter(server.place, "000001-01234567");
+    using sharer = new ValueSharer(server.place, []);
+    const writer = new FileWriter(server.place, "000001-01234567", sharer);
     const row = {
       sequence: 1,
       contentHash: new Uint8Array(32),

@@ -20,9 +20,9 @@ test("a recorded line replaces its earlier figure on the page, and leaves the ot
   const line = (what: string, value: number): Line => ({ what, ours: { value, unit: "ms" }, against });
   await recordLines(folder.path, "clusterLines", [line("first", 1), line("second", 4)]);
   await recordLines(folder.path, "clusterLines", [line("first", 6)]);
-  const page = await Bun.file(`${folder.path}/benchmarks-entries.md`).text();
+  const page = await Bun.file(`${folder.path}/benchmarks.md`).text();
   expect(page.replaceAll(/ +/g, " ")).toContain(
-    "- |\n| first | 6 ms | etcd: 2 ms | 3x |\n| second | 4 ms | etcd: 2 ms | 2x |\n\n",
+    "- |\n| first | 6 ms | etcd: 2 ms |\n| second | 4 ms | etcd: 2 ms |\n\n",
   );
 });
 

@@ -29,7 +29,7 @@ async function expectRecorded(engine: string, place: string): Promise<void> {
   ];
   const { erasureLines = [] } = await readReport(folder.path);
   expect(erasureLines.filter(({ ours }) => ours.value > 0).map(({ what }) => what)).toEqual(names);
-  const page = await Bun.file(`${folder.path}/benchmarks-entries.md`).text();
+  const page = await Bun.file(`${folder.path}/benchmarks.md`).text();
   for (const name of names) expect(page).toContain(`| ${name} `);
 }
 

@@ -7,12 +7,10 @@ import { dataFile, readReport, renderReport } from "../../scripts/bench/report/f
 import { refusalOfReportOptions } from "../../scripts/bench/report/options.ts";
 import { againstOlder, lossList } from "../../scripts/bench/report/page/against-older.ts";
 import { renderChart } from "../../scripts/bench/report/page/chart.ts";
-import { renderEntriesPage } from "../../scripts/bench/report/page/entries-page.ts";
 import { headlines } from "../../scripts/bench/report/page/headlines.ts";
 import { loadSizes, metricLabels } from "../../scripts/bench/report/page/metric-labels.ts";
 import { renderPage } from "../../scripts/bench/report/page/page.ts";
-import { ranking } from "../../scripts/bench/report/page/ranking.ts";
-import { standing } from "../../scripts/bench/report/page/standing.ts";
+import { standingOf } from "../../scripts/bench/report/page/ranking.ts";
 import { recallPercent } from "../../scripts/bench/report/parts/recall.ts";
 import { type Entrant, measureInRounds } from "../../scripts/bench/report/parts/rounds.ts";
 import { recordedTables } from "../../scripts/bench/report/recorded-lines.ts";
@@ -30,34 +28,24 @@ function reportOf(figures: Report["figures"]): Report {
 }
 
 test.each([
-  [
-    "readRate",
-    { redis: [400, 420], etcd: [200], nats: [50] },
-    "Redis Streams (4.1×) and etcd (2.0×) are faster than the ledger. The ledger is faster than NATS JetStream (2.0×).",
-  ],
-  [
-    "steadyP99",
-    { redis: [400], nats: [50] },
-    "NATS JetStream (2.0×) is faster than the ledger. The ledger is faster than Redis Streams (4.0×).",
-  ],
-  ["entryBytes", { etcd: [2000] }, "The ledger is smaller than etcd (20×)."],
-  ["readRate", { redis: [100, 150, 400], etcd: [104] }, "Redis Streams and etcd are too close to rank."],
-  ["readRate", { redis: [100, 300, 400] }, "Redis Streams (3.0×) is faster than the ledger."],
-] as const)("ranking() of %s %j", (metric, peers, expected) => {
-  const report = reportOf({ [metric]: { ledger: [99, 100, 101], ...peers } });
-  expect(ranking(report, "Label", metric)).toBe(`- **Label:** ${expected}`);
+  ["readRate", [400, 420], "peer", "4.1×"],
+  ["readRate", [50], "ledger", "2.0×"],
+  ["steadyP99", [50], "peer", "2.0×"],
+  ["entryBytes", [2000], "ledger", "20×"],
+  ["readRate", [104], "neither", "1.0×"],
+  ["readRate", [100, 150, 400], "neither", "1.5×"],
+  ["readRate", [100, 300, 400], "peer", "3.0×"],
+] as const)("standingOf() %s against %j", (metric, theirs, ahead, factor) => {
+  expect(standingOf(metric, [99, 100, 101], theirs)).toEqual({ ahead, factor });
 });
 
-test("standing() sorts the everyday calls by who is ahead", () => {
+test("the table of appends and reads marks the peers that are ahead", () => {
   const report = reportOf({
-    readRate: { ledger: [150], postgres: [100] },
-    missRate: { ledger: [25], postgres: [100] },
-    oneWriterP50: { ledger: [1], postgres: [1.02] },
-    deliveryP50: { ledger: [1], postgres: [2] },
-    steadyP99: { ledger: [1] },
+    readRate: { ledger: [100], redis: [300], postgres: [50] },
+    deliveryP50: { ledger: [2], postgres: [1] },
   });
-  expect(standing(report, "postgres")).toBe(
-    "The ledger is faster than PostgreSQL in reads of active contexts (1.5×) and live delivery (2.0×). PostgreSQL is faster in reads that miss the cache (4.0×). The ledger and PostgreSQL are level in the p50 of one writer.",
+  expect(renderPage(report).replaceAll(/ +/g, " ")).toContain(
+    "| 100 | **300** | 50 |\n| live delivery, p50, ms | 2 | | **1** |\n",
   );
 });
 
@@ -92,21 +80,9 @@ test("scoreLines() scores rates and times as speed, and leaves out what was not 
   ]);
 });
 
-test.each([
-  [300, true],
-  [4000, false],
-])("with a process of %p MB the page claims misses: %p", (memory, isClaimed) => {
-  const figures = {
-    missRate: { ledger: [1] },
-    missData: { ledger: [3000] },
-    missMemory: { ledger: [1, memory] },
-  };
-  expect(/at least 90% of the reads miss/.test(renderEntriesPage(reportOf(figures)))).toBe(isClaimed);
-});
-
 test("a figure has its spread, and a missing figure is marked", () => {
-  const page = renderEntriesPage(reportOf({ manyWritersRate: { ledger: [8123, 7504, 7904] } }));
-  expect(page).toMatch(/\| Converge Ledger \| 7,900\/s \(7,500–8,120\) \| not measured /);
+  const page = renderPage(reportOf({ spanRate: { ledger: [8123, 7504, 7904] } }));
+  expect(page).toMatch(/\| by the clock +\| 7,900\/s \(7,500–8,120\) \| not measured /);
 });
 
 test("a headline has the medians, and is left out without its peer", () => {
@@ -126,23 +102,22 @@ test("running chats lead the page of a report that has them", () => {
   const report = reportOf({ ...committed.figures, ...live });
   const page = renderPage(report);
   expect(/^## .*/m.exec(page)?.[0]).toBe("## Running chats");
-  expect(page).toContain("less CPU than Phoenix in a turn of a running chat (4.0×)");
+  expect(page).toMatch(/a turn of a running chat +\| 10 ms +\| 40 ms +\| ahead, 4.0×/);
   expect(page).not.toContain("undefined");
   expect(headlines(report)[0]).toContain("running traced chats");
   expect(renderPage(reportOf({}))).not.toContain("## Running chats");
 });
 
-test("the summary ranks a graph with its background work", () => {
+test("the page ranks a graph with its background work", () => {
   const page = renderPage(
     reportOf({
       deepTurn50: { ledger: [10], postgresSaver: [20] },
       deepTotal50: { ledger: [30], postgresSaver: [20] },
     }),
   );
-  expect(page).toContain("PostgresSaver uses less CPU in Deep Agents at 50 messages (1.5×).");
   expect(page).toContain("back-to-back turns");
   expect(page).toContain("Each graph is one sample");
-  expect(page).toMatch(/Deep Agents at 50 messages +\| 10 ms +\| 20 ms +\| ahead, 2.0×/);
+  expect(page).toMatch(/Deep Agents at 50 messages +\| 30 ms +\| 20 ms +\| behind, 1.5×/);
 });
 
 test.each([
@@ -191,7 +166,7 @@ test("systems that fail or lose an entry are named, and the others keep their fi
       "- The run was interrupted",
     ].join("\n"),
   );
-  for (const name of ["benchmarks.md", "benchmarks-entries.md", "images/benchmarks.svg"])
+  for (const name of ["benchmarks.md", "images/benchmarks.svg"])
     expect(await Bun.file(`${folder.path}/${name}`).text()).not.toMatch(/undefined|NaN|Infinity/);
 });
 
@@ -218,19 +193,19 @@ test("the earlier release is judged in each metric's direction, and only a media
   const explanations = { liveTurn: "It hashes twice.", liveList: "Mended.", livePoll: "It reads more." };
   const section = againstOlder(report, explanations).join("\n");
   expect(section).toStartWith("## Against 0.1.2");
-  expect(section.match(/\d\.\d\d +\| \S+/g)?.map((cells) => cells.replace(/ +\|/, ""))).toEqual([
-    "1.20 **loss**",
-    "1.08 worse",
-    "1.30 level",
-    "1.20 better",
-    "0.80 **loss**",
-    "0.50 better",
+  expect(section).toContain("Figures compared: 6.");
+  expect(section).toContain(
+    "Better by more than a tenth: recall in 5 hits, by words (1.20); one writer at rest, p50, a cluster of three nodes (0.50).",
+  );
+  expect(section.replaceAll(/ +/g, " ").match(/^\|.*/gm)?.slice(2)).toEqual([
+    "| running chats: CPU of a turn | 12 ms | 10 ms | **loss** |",
+    "| running chats: CPU of a console's poll | 13 ms | 10 ms | rounds overlap |",
+    "| 128 readers | 80/s | 100/s | **loss** |",
   ]);
   expect(section.match(/^- .*/gm)).toEqual([
     "- **running chats: CPU of a turn:** It hashes twice.",
     "- **running chats: CPU of a console's poll:** It reads more.",
   ]);
-  expect(section).toContain("Not measured for 0.1.2: recall in 5 hits, by words and meaning");
   expect(lossList(report)?.match(/(?<=\()\w+/g)).toEqual(["liveTurn", "readRate"]);
 });
 
@@ -243,7 +218,6 @@ test("the earlier release changes nothing outside its section", () => {
   const report = { ...committed, figures, settings: { ...committed.settings, older: "Defaults." } };
   const outside = (each: Report): string[] => [
     renderPage(each).replace(/^## Against .*?(?=^## )/ms, ""),
-    renderEntriesPage(each),
     renderChart(each),
   ];
   expect(outside(report)).toEqual(outside(committed));
@@ -268,7 +242,7 @@ test("recordedTables() has the lines of `--record`, and nothing for a new folder
   using folder = temporaryDirectory();
   expect(await recordedTables(folder.path)).toEqual({});
   const lines = [{ what: "a line", ours: { value: 1, unit: "ms" }, date: "2027-01-01" }] as const;
-  const tables = { clusterLines: lines, erasureLines: lines };
+  const tables = { clusterLines: lines, erasureLines: lines, workerLines: lines };
   await Bun.write(dataFile(folder.path), JSON.stringify({ ...committed, ...tables }));
   expect(await recordedTables(folder.path)).toEqual(tables);
 });

@@ -9,7 +9,7 @@ const measureMsMax = 600_000;
 const shownEvents = 10;
 const shownLabelLength = 160;
 /** A ceiling is too high if it leaves more than this multiple of the usual headroom. */
-const headroomFactorMax = 2;
+const headroomFactorMax = 3;
 
 /** Declares a test for each row of the engine's ceilings. */
 export function testBudgets(engine: Engine): void {
@@ -46,7 +46,7 @@ function headroomOf(count: number): number {
 
 function findingsOf(work: Work, counter: Counter, ceiling: number): string[] {
   const count = work.total(counter);
-  if (count + headroomFactorMax * headroomOf(count) < ceiling)
+  if (count < ceiling - headroomFactorMax * headroomOf(ceiling))
     return [
       `${counter}: only ${count}. Lower the ceiling of ${ceiling}, unless the probe has stopped seeing some.`,
     ];

@@ -19,12 +19,13 @@ import type { ReadCost } from "../../src/indexes/catalog/refresher.ts";
 import { contextsOfChat, conversationIdOf } from "../conversations/long-chat.ts";
 import { gauge } from "../../src/core/memory-gauge.ts";
 import { refused } from "../../src/core/reasons.ts";
+import { delay } from "../../src/system/tasks/delay.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { say } from "./chats.ts";
 import { storeEntries } from "./entries-call.ts";
-import { decodedBy, shown } from "./shown-chats.ts";
+import { decodedBy } from "./shown-chats.ts";
 
 interface Running extends AsyncDisposable {
   readonly job: CatalogJob;
@@ -143,7 +144,7 @@ test("near the memory limit a conversation is not read while it is going on", as
   expect(await readsAfterTalk()).toEqual(["old", "busy"]);
 });
 
-test("the job decodes a traced turn, and show then decodes nothing", async () => {
+test("the job decodes the spans of a traced turn once, and reads its chat from the start only at first", async () => {
   const world = catalogWorld();
   await using running = start(world);
   const chat = { name: "long", form: "json", turns: 8, sentences: 30 } as const;
@@ -156,8 +157,10 @@ test("the job decodes a traced turn, and show then decodes nothing", async () =>
     await storeEntries(world.ledger, [trace, [id, pointers.slice(at, at + 1)]]);
     decoded.push(await decodedBy(() => running.wait(4)));
   }
-  expect(decoded.at(-1)).toBe(1 + (turns.at(-1)?.[1].length ?? 0));
-  expect(await decodedBy(() => shown(world.call(), id))).toBe(0);
+  // The pointers are those of this turn and the one before.
+  expect(decoded.at(-1)).toBe(2 + (turns.at(-1)?.[1].length ?? 0));
+  // The chat is old by its own times, so only its second reading shows that it is running.
+  expect(world.catalog.refresher.counts.fromStart).toEqual({ unknown: 2, changed: 0, irregular: 0, size: 0 });
 });
 
 /** Returns the readings in ten minutes of each of the contexts, which change every second. */
@@ -244,6 +247,30 @@ test("the job measures a burst of appends during a rest, before it works", async
   });
   await running.wait(3);
   expect(dutyAtMs[0]).toBeGreaterThanOrEqual(idleMs + 200);
+});
+
+test("after a burst the job soon ends its rest, and the time of marking counts as silence", async () => {
+  const world = catalogWorld();
+  const { clock, catalogStore } = world;
+  const [startMs, burstMs] = [clock.monotonicMs() + 5000, 1500];
+  const sinceMs = (): number => Math.max(0, clock.monotonicMs() - startMs);
+  const write = catalogStore.write.bind(catalogStore);
+  using _ = spyOn(catalogStore, "write").mockImplementation(async (edit) => {
+    if (edit.marks?.length) await delay(clock, 400);
+    return await write(edit);
+  });
+  await say(world.ledger, "old", "hello");
+  await using running = start(world, {
+    entries: async () => 10 * Math.min(burstMs, sinceMs()),
+    cpuMs: () => Math.min(burstMs, sinceMs()),
+  });
+  await running.wait(5);
+  await say(world.ledger, "chat", "hello");
+  while (!world.reads.includes("chat")) {
+    await clock.advance(50);
+    for (let turns = 0; turns < 10; turns += 1) await nextTurn();
+  }
+  expect(sinceMs()).toBeWithin(burstMs, burstMs + idleMs);
 });
 
 test("the first build shows its progress", async () => {

@@ -57,5 +57,7 @@ export async function freshRows(call: CatalogCall): Promise<ListedRow[]> {
 }
 
 function asStored(row: ListedRow): ListedRow {
-  return { ...copyOf(decodeBody(row.id, encodeBody(row))), line: decodeLine(row.id, encodeLine(row.line)) };
+  // A reading tells this beside its row.
+  const body = encodeBody({ ...copyOf(row), ownsMembers: undefined });
+  return { ...copyOf(decodeBody(row.id, body)), line: decodeLine(row.id, encodeLine(row.line)) };
 }

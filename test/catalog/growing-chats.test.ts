@@ -17,19 +17,10 @@ import { OutdatedProgress, ReadProgress } from "../../src/readers/read-progress.
 import { conversationSteps } from "../../src/readers/rows/step-rows.ts";
 import { lineOf } from "../../src/readers/summary.ts";
 import { portOf } from "../conversations/contexts-port.ts";
-import { contextsOfChat, conversationIdOf, historyForms } from "../conversations/long-chat.ts";
-import { everyRecordingFile, loadRecording } from "../recordings/recordings.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { sized, sizedLimitMs } from "../support/sized.ts";
+import { type Arrival, type Chat, disordered, joined, type NamedChat, recordedChats } from "./arrivals.ts";
 import { plain } from "./shown-chats.ts";
-
-type Arrival = readonly [contextId: string, entry: Entry];
-
-interface Chat {
-  readonly id: string;
-  /** Each piece is followed by a reading. */
-  readonly pieces: readonly (readonly Arrival[])[];
-}
 
 const encoder = new TextEncoder();
 
@@ -101,60 +92,9 @@ function generated(source: "traced" | "thread", turns: number): Chat {
   return { id, pieces };
 }
 
-/** Each piece is a trace with its pointers, or a single entry of another context. */
-function chatOf(id: string, contexts: ReadonlyMap<string, readonly Entry[]>): Chat {
-  const waiting = new Map([...contexts].filter(([contextId]) => contextId.includes("/traces/")));
-  const others = [...contexts].filter(([contextId]) => !waiting.has(contextId));
-  const arrivalsOf = (contextId: string): Arrival[] => {
-    const entries = waiting.get(contextId) ?? [];
-    waiting.delete(contextId);
-    return entries.map((entry) => [contextId, entry]);
-  };
-  const pieces = others.flatMap(([contextId, entries]) =>
-    entries.map((entry): Arrival[] => {
-      const pointed = [...waiting.keys()].find((each) => Buffer.from(entry.payload).includes(each));
-      return [...arrivalsOf(pointed ?? ""), [contextId, entry]];
-    }),
-  );
-  return { id, pieces: [...pieces, ...[...waiting.keys()].map(arrivalsOf)] };
-}
-
-/** Some pieces and some entries come late, and the pieces end anywhere. */
-function disordered({ id, pieces }: Chat, random: SeededRandom, readings: number): Chat {
-  const delayed = <Item>(items: readonly Item[], share: number, places: number): Item[] =>
-    items
-      .map((item, at) => ({ item, at: at + (random.between(0, 99) < share ? random.between(1, places) : 0) }))
-      .toSorted((one, other) => one.at - other.at)
-      .map(({ item }) => item);
-  const arrivals = delayed(delayed(pieces, random.between(0, 20), 3).flat(), random.between(0, 10), 20);
-  return { id, pieces: joined(arrivals, random, readings) };
-}
-
-/** Returns at most so many runs of random lengths. */
-function joined<Item>(items: readonly Item[], random: SeededRandom, count: number): Item[][] {
-  if (items.length <= count) return items.map((item) => [item]);
-  const cuts = Array.from({ length: count - 1 }, () => random.between(1, items.length - 1));
-  const ends = [...new Set([...cuts, items.length])].toSorted((one, other) => one - other);
-  return ends.map((end, at) => items.slice(ends[at - 1] ?? 0, end));
-}
-
-const recordings = everyRecordingFile
-  .filter(({ path, scenario }) => /\/(?:otel|langgraph)\/[^/]+$/.test(path) && scenario !== "layouts")
-  .filter((_, at) => at % sized(12, 1) === 0);
-
-const chats: (readonly [name: string, chat: () => Chat])[] = [
+const chats: NamedChat[] = [
   ...(["traced", "thread"] as const).map((source) => [source, () => generated(source, 8)] as const),
-  ...historyForms.map((form) => {
-    const chat = { name: "long", form, turns: 5 };
-    return [form, () => chatOf(conversationIdOf(chat), contextsOfChat(chat))] as const;
-  }),
-  ...recordings.map((file) => {
-    const load = (): Chat => {
-      const { head, contexts } = loadRecording(file);
-      return chatOf(head.context, contexts);
-    };
-    return [`${file.scenario}.${file.name}`, load] as const;
-  }),
+  ...recordedChats(/\/(?:otel|langgraph)\/[^/]+$/, 5),
 ];
 
 test.each(chats.map(([name, load], seed) => [name, load, seed] as const))(

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { dirname } from "node:path";
 import { lineOf } from "../../src/indexes/catalog/line.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
-import { abridgersOf } from "../../src/readers/shared-reading.ts";
+import { abridgersOf } from "../../src/readers/abridgement.ts";
 import type { Detail } from "../../src/readers/kept-readers.ts";
 import { conversationIdOf, ownsMembers } from "../../src/readers/members.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";

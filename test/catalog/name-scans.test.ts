@@ -1,10 +1,13 @@
 /** The searches for users on a reading thread. */
 
 import { afterAll, expect, spyOn, test } from "bun:test";
-import { ReadingThread } from "../../src/readers/threads/reading-threads.ts";
+import { ReadingThread } from "../../src/readers/threads/reading-thread.ts";
+import { ReadCache } from "../../src/record/ledger/read-cache.ts";
 import { createReadingThreads } from "../../src/server/conversation-threads.ts";
 import { catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say } from "./chats.ts";
+import { storeEntries } from "./entries-call.ts";
+import { ForkingChat } from "./forking-chats.ts";
 import { viewOf } from "./fresh-reading.ts";
 import { listOf } from "./user-answers.ts";
 
@@ -40,4 +43,16 @@ test("a user who comes after an erasure is found, and the erased one is not", as
   await say(ledger, "chat", "hello", "me");
   expect((await listOf(call(), { user: "gone" })).conversations).toEqual([]);
   expect((await listOf(call(), { user: "me" })).conversations.map(({ id }) => id)).toEqual(["chat"]);
+});
+
+test("the spans that a search for users reads stay out of the ledger's cache", async () => {
+  const { ledger, call } = catalogWorld(undefined, undefined, { threads });
+  await say(ledger, "other", "hello", "other");
+  await viewOf(call());
+  using nominate = spyOn(ReadCache.prototype, "nominate");
+  for (const [contextId, entry] of new ForkingChat("traced", 1).next()) {
+    await storeEntries(ledger, [[contextId, [entry]]]);
+    await listOf(call(), { user: "stranger" });
+  }
+  expect(nominate.mock.calls.filter(([{ id }]) => id.startsWith("otel/traces/"))).toHaveLength(0);
 });

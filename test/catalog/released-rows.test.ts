@@ -14,4 +14,4 @@ test("the rows of the recordings are those of the last release, or the revision 
     .filter(([name, digest]) => name in released.digests && released.digests[name] !== digest)
     .map(([name]) => name);
   expect(changed, "raise `catalogRevision`").toEqual([]);
-}, 60_000);
+}, 180_000);

@@ -3,9 +3,10 @@
 import { afterAll, expect, spyOn, test } from "bun:test";
 import { refused } from "../../src/core/reasons.ts";
 import { readRow } from "../../src/indexes/catalog/read-row.ts";
-import { fetchSmall, readSmallRows, smallContextMax } from "../../src/indexes/catalog/small-rows.ts";
+import { fetchSmall, joinSmall, readSmallRows } from "../../src/indexes/catalog/small-rows.ts";
+import { smallContextMax } from "../../src/indexes/catalog/stored-small-contexts.ts";
 import { feedbackContextOf, feedbackKey } from "../../src/readers/feedback/contexts.ts";
-import { ReadingThread } from "../../src/readers/threads/reading-threads.ts";
+import { ReadingThread } from "../../src/readers/threads/reading-thread.ts";
 import { createReadingThreads } from "../../src/server/conversation-threads.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { append } from "../support/ledger-world.ts";
@@ -90,10 +91,7 @@ test("a batch gives the reading of a single task, or none", async () => {
   const small = await Promise.all(
     [...new Set([...alone, ...contexts.keys()])].map((id) => fetchSmall(world.call(), id)),
   );
-  const readings = await readSmallRows(
-    world.call(),
-    small.filter((each) => each !== undefined),
-  );
+  const readings = await readSmallRows(world.call(), joinSmall(small.filter((each) => each !== undefined)));
   expect(readings).toEqual(await Promise.all(alone.map((id) => readRow(world.call(), id))));
   expect(readings[0]?.row.line.summary.feedback).toBeDefined();
 });

@@ -81,6 +81,7 @@ const line: Required<ListedRow["line"]> = {
   changedFiles: ["src/a.ts", "src/b.ts"],
   byUser: [{ ...excerpts, user: "user-2" }],
   titleSetAtNs: 1_700_000_010_000_000_001n,
+  runsUntilMs: 1_700_000_129_000,
 };
 const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
   kind: "conversation",
@@ -88,11 +89,13 @@ const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
   source: "langgraph",
   users: ["user-1", "user-2"],
   members: [id, `${id}/child`, trace],
+  ownsMembers: true,
   probed: ["feedback/thread-1/x"],
   listed: [`${id}/`],
   twins: ["otel/app/thread-1"],
   doubtful: ["otel/other/thread-1"],
   agents: ["support"],
+  senders: ["gateway"],
   services: ["app"],
   history: { lastAnswer: 5, repeated: [{ mark: 2 ** 32 - 1, stepCount: 2 }] },
   overlaps: [

@@ -88,5 +88,5 @@ test(
     }
     expect(comparisons).toBeGreaterThan(50);
   },
-  sizedLimitMs(120_000),
+  sizedLimitMs(300_000),
 );

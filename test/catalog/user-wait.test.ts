@@ -87,7 +87,7 @@ describe("beside other people's running chats", () => {
     expect(new Set(world.reads)).toEqual(new Set(["t/b"]));
   });
 
-  test("the job examines them ahead of the next question, once one has come", async () => {
+  test("the job examines them ahead of the next question, once two have come", async () => {
     const job = startStaleUsersJob(world.catalog);
     const readsOfPass = async (): Promise<string[]> => {
       await world.catalog.writer.follow();
@@ -95,6 +95,9 @@ describe("beside other people's running chats", () => {
       for (let turns = 0; turns < 50; turns += 1) await world.clock.advance(100);
       return world.reads.splice(0);
     };
+    expect(await readsOfPass()).toEqual([]);
+    await idsOf("x");
+    await say(world.ledger, "t/b", "once more", "b");
     expect(await readsOfPass()).toEqual([]);
     await idsOf("x");
     await say(world.ledger, "t/b", "again", "b");

@@ -108,9 +108,9 @@ describe("help PAGE", () => {
   });
 
   test("finds a part of a page for any name, or refuses it", async () => {
-    const few = new Map([...pages].filter(([name]) => name.endsWith("/titles")));
+    const few = new Map([...pages].filter(([name]) => name.endsWith("/labels")));
     const piece = fc.oneof(
-      fc.constantFrom("docs/", "guide/", "titles", ".md", "#", "../", ")."),
+      fc.constantFrom("docs/", "guide/", "labels", ".md", "#", "../", ")."),
       fc.string(),
     );
     await fc.assert(

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { payloadOf } from "../../src/client/entry.ts";
 import { readFailure } from "../../src/client/failure.ts";
@@ -166,6 +166,7 @@ describe("addresses", () => {
 
 test("a call is repeated for a time, and then says which address does not answer", async () => {
   let attempts = 0;
+  using _ = spyOn(performance, "now").mockImplementation(() => 10 * attempts);
   const send = async (): Promise<Response> => {
     attempts += 1;
     throw new TypeError("fetch failed", { cause: Object.assign(new Error("x"), { code: "ECONNREFUSED" }) });

@@ -64,6 +64,17 @@ test.each<[string, (client: LedgerClient) => Promise<unknown>]>([
   expect(methods.slice(1)).toEqual(["Check"]);
 });
 
+test("a watch that its node ends as unavailable continues at the next node", async () => {
+  const end = Buffer.from(JSON.stringify({ error: { code: "unavailable", message: "cut off" } }));
+  const body = Buffer.concat([Buffer.from([2, 0, 0, 0, end.length]), end]);
+  const headers = { "content-type": "application/connect+proto" };
+  const { options, methods } = twoNodes(async () => new Response(body, { headers }));
+  expect((await firstOf(createLedgerClient({ ...options, retryMs: 60_000 }).entries("one"))).text()).toBe(
+    "x",
+  );
+  expect(methods).toEqual(["Watch"]);
+});
+
 test("an append that a frozen node has stored is not stored again", async () => {
   using _ = quickHealthChecks();
   const { options } = twoNodes(async (method, pass) => void (method === "Append" && (await pass())));

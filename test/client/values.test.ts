@@ -150,3 +150,24 @@ describe("eraseValue", () => {
     expect(await ledger.read("posing", 1).text()).toBe("stays");
   });
 });
+
+describe("erase", () => {
+  test("of a sequence takes the value's own parts, and a range takes none", async () => {
+    const value = large.subarray(0, 4 * MiB + 1);
+    const put = (key: string) => ledger.put("three", key, value);
+    const [gone, { sequence }] = await Promise.all([put("a"), put("b")]);
+    const erasedCount = async () => (await entriesOf("three")).filter(({ erased }) => erased).length;
+    expect(await ledger.erase("three", gone.sequence)).toMatchObject({ toSequence: gone.sequence });
+    expect(await erasedCount()).toBe(6);
+    expect(value.equals(await ledger.read("three", sequence).bytes())).toBeTrue();
+    await ledger.erase("three", { from: sequence, to: sequence });
+    expect(await erasedCount()).toBe(7);
+  });
+
+  test("takes an entry that poses as a split value alone", async () => {
+    await ledger.append("poser", "facts", "stays");
+    const metadata = { "content-type": partListType };
+    await ledger.append("poser", "k", { bytes: 5, parts: 1, partsKey: "facts" }, { metadata });
+    expect(await ledger.erase("poser", 2)).toMatchObject({ fromSequence: 2n, toSequence: 2n });
+  });
+});

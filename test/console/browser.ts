@@ -1,10 +1,13 @@
 import { afterAll, expect, setDefaultTimeout } from "bun:test";
-import { type Browser, chromium, type Page } from "playwright-core";
+import { type Browser, type BrowserType, chromium, type Locator, type Page } from "playwright-core";
+import { firefoxPeer } from "../../scripts/steps/firefox-peer.ts";
 import { isReleaseTier } from "../support/release-tier.ts";
 import { patienceMs, until as untilWithin } from "../support/until.ts";
 import { chromiumPath } from "../support/chromium.ts";
 
 export const lacksChromium = chromiumPath === undefined;
+
+export const lacksFirefox = firefoxPeer() === undefined;
 
 /** A page with cookies and storage of its own. Disposing of it fails if a script has thrown or the page broke its policy. */
 export interface Tab extends AsyncDisposable {
@@ -21,14 +24,29 @@ const stepMs = 4 * patienceMs;
 
 export const until: typeof untilWithin = (what, ask) => untilWithin(what, ask, stepMs);
 
+type Open = (url: string, timezoneId?: string) => Promise<Tab>;
+
 /** Call once in a test file. Returns how to open an address in the file's Chromium. */
-export function useChromium(): (url: string) => Promise<Tab> {
+export function useChromium(): Open {
+  return useBrowser(() => chromium.launch({ executablePath: chromiumPath ?? "", args: ["--disable-gpu"] }));
+}
+
+/** Like `useChromium`. This channel drives an ordinary Firefox, through WebDriver BiDi, which does not report the page's downloads. */
+export function useFirefox(downloadsPath: string): Open {
+  return useBrowser(async () => {
+    const { browser = "", driver = "" } = firefoxPeer() ?? {};
+    const { firefox } = (await import(driver)) as { firefox: BrowserType };
+    return await firefox.launch({ channel: "moz-firefox", executablePath: browser, downloadsPath });
+  });
+}
+
+function useBrowser(launch: () => Promise<Browser>): Open {
   let browser: Promise<Browser> | undefined;
   setDefaultTimeout(20 * patienceMs);
   afterAll(async () => await (await browser)?.close(), 2 * patienceMs);
-  return async (url) => {
-    browser ??= chromium.launch({ executablePath: chromiumPath ?? "", args: ["--disable-gpu"] });
-    const context = await (await browser).newContext({ viewport: desktop, timezoneId: "UTC" });
+  return async (url, timezoneId = "UTC") => {
+    browser ??= launch();
+    const context = await (await browser).newContext({ viewport: desktop, timezoneId });
     context.setDefaultTimeout(stepMs);
     const page = await context.newPage();
     const faults: string[] = [];
@@ -46,6 +64,13 @@ export function useChromium(): (url: string) => Promise<Tab> {
       },
     };
   };
+}
+
+/** Clicks the summary of a fold, and waits for its contents: they are drawn only after the browser's `toggle` event. */
+export async function unfold(summary: Locator): Promise<void> {
+  const fold = await summary.locator("..").elementHandle();
+  await summary.click();
+  await fold?.waitForSelector(":scope > .inside", { state: "attached" });
 }
 
 /**

@@ -1,6 +1,7 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Page, Route } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { golden } from "../support/golden-evidence.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -76,7 +77,7 @@ describe.skipIf(lacksChromium)("a page of the console that stays open (needs Chr
       await page.route("**/WhoAmI", held.resolve, { times: 1 });
       return await held.promise;
     };
-    await page.getByLabel("Token").fill((await Bun.file(`${guarded.data}/admin.token`).text()).trim());
+    await page.getByLabel("Token").fill(await firstToken(guarded));
     const early = await holdPoll();
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: "Sign out" }).waitFor();

@@ -22,6 +22,8 @@ const pageOf = (id: string): string => `${server.url}/console/c/${encodeURICompo
 /** Counts the bytes of the page's calls by their names, after decompression, also of calls that have not ended. */
 async function countDownloads(page: Page): Promise<(call?: string) => number> {
   const requests = new Map<string, { readonly url: string; bytes: number }>();
+  // If the server's first answer is late, the page reads entries for the table meanwhile.
+  await page.addInitScript("AbortSignal.timeout = () => new AbortController().signal");
   const session = await page.context().newCDPSession(page);
   session.on("Network.requestWillBeSent", ({ requestId, request: { url }, type }) => {
     if (type === "Fetch") requests.set(requestId, { url, bytes: 0 });

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
-import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { expectAccessible, lacksChromium, unfold, until, useChromium } from "./browser.ts";
 import { Keyboard } from "./hands.ts";
 import { sendCalls } from "./model-calls.ts";
 
@@ -163,7 +163,7 @@ describe.skipIf(lacksChromium)("the input of an answer (needs Chromium)", () => 
     const panel = panelOf(page);
     await panel.locator("ins").waitFor();
     const folded = panel.locator("details:not([open]) > summary");
-    while ((await folded.count()) > 0) await folded.first().click();
+    while ((await folded.count()) > 0) await unfold(folded.first());
     for (const name of ["Instructions", "Messages", "Documents", "Tools", "Parameters"])
       expect(await section(page, name).textContent()).toContain(markup.replace("\u202e", "\\u202e"));
     expect(await page.locator("main :is(img, script)").count()).toBe(0);

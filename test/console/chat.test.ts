@@ -2,6 +2,7 @@ import { afterAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
 import { costText } from "../../console/shell/cost-text.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
@@ -164,6 +165,8 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     await expectAccessible(page, "share");
     await page.keyboard.press("Escape");
     await page.locator("button:focus", { hasText: "Share" }).waitFor();
+    // The page learns a frame later that the dialog has closed.
+    await page.locator("dialog").waitFor({ state: "detached" });
 
     await choose(page, "Erase this conversation");
     await page.getByLabel("Reason").fill("on request");
@@ -179,7 +182,7 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
 
   test("a token that only reads sees feedback, and no control that would fail", async () => {
     await using guarded = await startServerProcess({ flags: ["--auth", "always"] });
-    const token = (await Bun.file(`${guarded.data}/admin.token`).text()).trim();
+    const token = await firstToken(guarded);
     const admin = createLedgerClient({ url: guarded.url, token });
     await admin.appendBatch("ours/1", [said("user", "Hello"), said("assistant", "Welcome")]);
     await admin.addFeedback("ours/1", { note: "Polite" });

@@ -8,7 +8,7 @@ import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { isReleaseTier, releaseTest } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
-import { choose, trustOfferedKey } from "./chat-menus.ts";
+import { choose, openFinder, trustOfferedKey } from "./chat-menus.ts";
 import { recordings, send } from "./recorded-traces.ts";
 
 const open = useChromium();
@@ -95,7 +95,7 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await page.locator(":focus").blur();
     await expectAccessible(page, "thread");
 
-    await choose(page, "Find or jump");
+    await openFinder(page);
     await enter(page, "Find", "INVOICE");
     await until("one message is left", async () => (await speakers(page)) === "assistant");
     await page.reload();
@@ -115,8 +115,8 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
     await until("the word is painted", () =>
       page.evaluate<boolean>(`CSS.highlights.get("found")?.size === 1`),
     );
-    await choose(page, "Find or jump");
-    await enter(page, "Jump to", `${entries.findLast(({ key }) => key.startsWith("id:"))?.sequence}`);
+    await openFinder(page);
+    await enter(page, "Jump to (UTC)", `${entries.findLast(({ key }) => key.startsWith("id:"))?.sequence}`);
     await shows(page, "holds no message");
     await press(page, "Show the entry in the table");
     await page.locator("tr[aria-current=true]").waitFor();
@@ -178,8 +178,8 @@ describe.skipIf(lacksChromium)("conversations in the console (needs Chromium)", 
           throw new Error(`The window is ${shown.join()}`);
         return shown.includes(wanted);
       });
-    await choose(page, "Find or jump");
-    await enter(page, "Jump to", "700");
+    await openFinder(page);
+    await enter(page, "Jump to (UTC)", "700");
     await page.locator(".message:focus", { hasText: "line 700." }).waitFor();
     await client.erase("long", 701, { reason: "on request" });
     await page.locator(".no-message", { hasText: /Entry 701 was erased.*on request/ }).waitFor();

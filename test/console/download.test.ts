@@ -32,7 +32,7 @@ describe.skipIf(lacksChromium)("a person's copy in Chromium", () => {
     await signIn(page, "read:*");
     await page.getByRole("button", { name: "Download" }).click();
     const [name, files] = await savedBy(page, "acme/");
-    expect(name).toBe("personal-data--i-a-b-i-.zip");
+    expect(name).toBe("personal-data-_3Ci_3Ea&b_3C-i_3E.zip");
     expect(files.text()).toContain("acmeword");
     expect(files.text()).not.toContain("clinicword");
     await page.getByText("The copy is saved.").waitFor();

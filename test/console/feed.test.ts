@@ -3,11 +3,12 @@ import { afterAll, describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
 import { observeEntries } from "../../scripts/bench/measure/shown-entries.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { withEntryTable } from "../store/entry-table.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
-import { choose } from "./chat-menus.ts";
+import { choose, openFinder } from "./chat-menus.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -80,7 +81,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
       startTimeUnixNano: "1798000000000000000",
       endTimeUnixNano: "1798000001000000000",
     });
-    await choose(page, "Find or jump");
+    await openFinder(page);
     await enter(page, "Key", "traces");
     await page.locator(".span-row", { hasText: span.name }).waitFor();
   });
@@ -105,7 +106,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
       });
     expect(await observed()).toMatchObject({ missed: 0, doubled: 0, rowsMax: 200 });
 
-    await enter(page, "Jump to", "1,000");
+    await enter(page, "Jump to (UTC)", "1,000");
     await marked(1000);
     const place = `document.querySelector('.sequence[href*="/1040/"]')`;
     const top = await page.evaluate<number>(
@@ -114,13 +115,13 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await link(page, 1100).waitFor();
     expect((await link(page, 1040).boundingBox())?.y).toBeCloseTo(top, -1);
 
-    await enter(page, "Jump to", "soon");
+    await enter(page, "Jump to (UTC)", "soon");
     await alert(page, "a sequence like 17");
-    await enter(page, "Jump to", "2001-01-01 12:00");
+    await enter(page, "Jump to (UTC)", "2001-01-01 12:00");
     await marked(1);
-    await enter(page, "Jump to", new Date(entry.time.getTime() + 1).toISOString());
+    await enter(page, "Jump to (UTC)", new Date(entry.time.getTime() + 1).toISOString());
     await marked(6002);
-    await enter(page, "Jump to", "7000");
+    await enter(page, "Jump to (UTC)", "7000");
     await alert(page, "no entry 7000");
     await enter(page, "Find", "NEEDLE");
     await page.getByText("Searched 5,000 of 6,002").waitFor();
@@ -144,9 +145,9 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await page.getByRole("heading", { name: "Entry 1" }).waitFor();
     await page.goBack();
     await shows(page, [1]);
-    await enter(page, "Jump to", "2026-02-31");
+    await enter(page, "Jump to (UTC)", "2026-02-31");
     await alert(page, "a sequence like 17");
-    await enter(page, "Jump to", "0:00");
+    await enter(page, "Jump to (UTC)", "0:00");
     await page.getByText("a sequence like 17").waitFor({ state: "detached" });
   });
 
@@ -216,7 +217,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     for (let count = 0; count < 5; count++) await writer.append("busy", "documents", "word".repeat(2 ** 20));
     await link(page, 610).waitFor();
     expect((await shown(page)).length).toBeLessThanOrEqual(3);
-    await enter(page, "Jump to", "4");
+    await enter(page, "Jump to (UTC)", "4");
     await alert(page, "left out: entry 3.");
     expect((await shown(page)).slice(-4)).toEqual([5, 4, 2, 1]);
 
@@ -273,7 +274,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
     await using guarded = await startServerProcess({ flags: ["--auth", "always"] });
     const admin = createLedgerClient({
       url: guarded.url,
-      token: (await Bun.file(`${guarded.data}/admin.token`).text()).trim(),
+      token: await firstToken(guarded),
     });
     for (const id of ["ours", "theirs"]) await admin.append(id, "facts", "hello");
     await using tab = await open(`${guarded.url}/console/c/theirs`);

@@ -1,19 +1,20 @@
 import { describe, expect, test } from "bun:test";
-import { plainLine } from "../../console/home/plain-line.ts";
+import { plainLine } from "../../console/markdown/plain-line.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
 
 const open = useChromium();
 
-test("a preview loses Markdown's marks, and keeps other stars and underscores", () => {
-  expect(plainLine("## Sum **249 EUR** for `A-1`, *see* [this](https://a.example/b)")).toBe(
+test("the preview of an answer loses Markdown's marks, and keeps other stars and underscores", () => {
+  const answerLine = (line: string): string => plainLine(line, "assistant");
+  expect(answerLine("## Sum **249 EUR** for `A-1`, *see* [this](https://a.example/b)")).toBe(
     "Sum 249 EUR for A-1, see this",
   );
-  expect(plainLine("| Item | Days | | --- | ---: | | Fan | 25 |")).toBe("Item · Days · Fan · 25");
-  expect(plainLine("It costs **249 E…")).toBe("It costs 249 E…");
+  expect(answerLine("| Item | Days | | --- | ---: | | Fan | 25 |")).toBe("Item · Days · Fan · 25");
+  expect(answerLine("It costs **249 E…")).toBe("It costs 249 E…");
   const plain = "ls | wc, 2 ** 8, a*b*c, __init__, *.ts and *.js, order # 7";
-  expect(plainLine(plain)).toBe(plain);
+  expect(answerLine(plain)).toBe(plain);
 });
 
 describe.skipIf(lacksChromium)("the page of contexts (needs Chromium)", () => {
@@ -36,7 +37,7 @@ describe.skipIf(lacksChromium)("the page of contexts (needs Chromium)", () => {
     await expectAccessible(page, "home");
 
     await client.append("support/41", "note", "My card is **5500**.");
-    await newest.getByText("My card is 5500.").waitFor();
+    await newest.getByText("My card is **5500**.").waitFor();
     await client.erase("support/41", 2, { reason: "a card number" });
     await newest.getByText("Where is my parcel?").waitFor();
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
@@ -77,7 +78,7 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     await using server = await startServerProcess({ flags: ["--auth", "always"] });
     const admin = createLedgerClient({
       url: server.url,
-      token: (await Bun.file(`${server.data}/admin.token`).text()).trim(),
+      token: await firstToken(server),
     });
     for (const id of ["team/a", "other/b"]) await admin.append(id, "facts", "hello");
     const { token, info } = await admin.access.issue("reader", ["read:team/*"]);
@@ -113,7 +114,9 @@ describe.skipIf(lacksChromium)("the console (needs Chromium)", () => {
     for (const id of ["other/chat", "team/chat"])
       await admin.append(id, "messages", { role: "user", content: `Hello ${id}` });
     await page.getByRole("link", { name: "All 1" }).waitFor();
-    expect(await page.locator(".row-title").allTextContents()).toEqual(["Hello team/chat"]);
+    expect(await page.locator(".row-title").allTextContents()).toEqual([
+      expect.stringMatching(/^Hello team\/chat/),
+    ]);
     await expectAccessible(page, "tenant");
     await page.goto(`${server.url}/console/?prefix=team/`);
 

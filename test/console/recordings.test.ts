@@ -4,7 +4,7 @@ import type { NewValue } from "../../src/client/split-value.ts";
 import { reservedMetadataPrefix } from "../../src/core/entry.ts";
 import { casesOfTier } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
-import { lacksChromium, until, useChromium } from "./browser.ts";
+import { lacksChromium, unfold, until, useChromium } from "./browser.ts";
 import { allRecordings, type Recording } from "./recording.ts";
 
 const open = useChromium();
@@ -46,7 +46,7 @@ test.skipIf(lacksChromium)(
       );
       await page.locator(".chat-links").getByText(name, { exact: true }).waitFor();
       await page.locator(".messages").waitFor();
-      for (const fold of await page.locator(".aside > details > summary").all()) await fold.click();
+      for (const fold of await page.locator(".aside > details > summary").all()) await unfold(fold);
       const current = page.locator(".message:not(.dropped)");
       const texts = reported.flatMap((line) => /^(?:user|assistant|system): (.*)/s.exec(line)?.[1] ?? []);
       const countOf = (start: string): number => reported.filter((line) => line.startsWith(start)).length;

@@ -10,11 +10,13 @@ import {
 } from "../../console/search/question.ts";
 import { barsMax, countedUnit, narrowed, rangeOf, timeBars } from "../../console/search/time-bars.ts";
 import { TimeZone } from "../../src/answers/scan/time-buckets.ts";
+import type { Decimal } from "../../src/core/decimal.ts";
 import { parseQueryText } from "../../src/indexes/search/text/query-text.ts";
 
 const ask = (query: string | Record<string, string>): Question => questionOf(new URLSearchParams(query));
 const marked = (text: string, words: string): string[] =>
   markedPieces(text, new Set(parseQueryText(words).words));
+const amountOf = (whole: number): Decimal => ({ units: BigInt(whole), scale: 0 });
 const nowMs = Date.UTC(2026, 11, 26, 12, 30);
 const dayMs = 86_400_000;
 
@@ -57,7 +59,7 @@ describe("bars over time", () => {
           new TimeZone("").labeller(countedUnit(question, range))(timeMs) ?? null;
         const groups = Array.from(
           Map.groupBy(times, labelOf),
-          ([label, { length }]) => [label, length] as const,
+          ([label, { length }]) => [label, amountOf(length)] as const,
         );
         const { bars } = timeBars(question, range, new Map(groups));
         expect(bars.length).toBeLessThanOrEqual(barsMax);
@@ -72,7 +74,7 @@ describe("bars over time", () => {
 
   test("a range of thousands of years shows the periods that have entries", () => {
     const question = ask("since=999999999d&until=9999-01-01");
-    const { bars } = timeBars(question, rangeOf(question, nowMs), new Map([["2026-12-24", 3]]));
+    const { bars } = timeBars(question, rangeOf(question, nowMs), new Map([["2026-12-24", amountOf(3)]]));
     expect(bars.filter(({ value }) => value > 0)).toMatchObject([{ value: 3 }]);
   });
 

@@ -3,6 +3,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Page, Route } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { SearchResponseSchema } from "../../src/gen/converge/ledger/v1/search_pb.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { span } from "./agent-run.ts";
 import { expectAccessible, lacksChromium, type Tab, until, useChromium } from "./browser.ts";
@@ -10,7 +11,7 @@ import { expectAccessible, lacksChromium, type Tab, until, useChromium } from ".
 const open = useChromium();
 const server = await startServerProcess({ flags: ["--auth", "always"] });
 afterAll(() => server[Symbol.asyncDispose]());
-const adminToken = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const adminToken = await firstToken(server);
 const client = createLedgerClient({ url: server.url, token: adminToken });
 
 async function openSearch(query: string, token = adminToken, url = server.url): Promise<Tab> {
@@ -82,7 +83,7 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await hit.getByRole("link", { name: "Entry 3" }).click();
     await page.getByRole("button", { name: "Evidence", exact: true }).waitFor();
     await page.goBack();
-    await hit.locator(".hit-place:focus").waitFor();
+    await hit.locator("a:focus", { hasText: "Entry 3" }).waitFor();
     await click(page, "Only the exact phrase");
     await says(page, "No entry matches");
     expect(await page.getByRole("region", { name: "Totals" }).count()).toBe(0);
@@ -94,7 +95,8 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await page.getByRole("combobox", { name: "Period" }).selectOption("typed");
     await page.getByLabel("From (UTC)").fill("last tuesday");
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText('since is "last tuesday"').waitFor();
+    await page.locator("[name=since]:invalid").waitFor();
+    expect(queryOf(page)).not.toHaveProperty("since");
   });
 
   test("answers questions about spans by clicks", async () => {
@@ -164,7 +166,7 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await page.locator("[role=status]:focus").waitFor();
     const range = { since: "2024-03-03", until: "2024-03-04" };
     expect(queryOf(page)).toEqual({ context: "orders", time: "meta.time", sum: "json.price", ...range });
-    await page.getByRole("button", { name: "2024-03-03 10:00Z: 69" }).waitFor();
+    await page.getByRole("button", { name: "2024-03-03 10:00: 69" }).waitFor();
     await page.mouse.move(0, 0);
     await page.getByText("Mar 3, UTC").waitFor();
     await page.goBack();

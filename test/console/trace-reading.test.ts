@@ -6,6 +6,7 @@ import { textOf } from "../../src/core/json-view.ts";
 import { spansIn } from "../../console/traces/records.ts";
 import { recordOf } from "../../console/traces/records.ts";
 import { contentsOf, type SpanContents } from "../../src/readers/formats/otel/span-contents.ts";
+import { valueIn, valueKeyOf } from "../../src/readers/formats/values.ts";
 import { TraceReader } from "../../console/traces/trace-reader.ts";
 import type { WatchItem } from "../../src/client/watch.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
@@ -70,8 +71,8 @@ describe.each(Object.entries(recordings))("%s", (name, records) => {
   const [lookup, failed] = contentsByKind(records, "tool");
   if (lookup === undefined) return;
   test("a tool's span has its arguments, result and error", () => {
-    expect(JSON.stringify(lookup.input.value)).toContain('{"invoice":4711}');
-    expect(lookup.output.value).toEqual({ state: "unsettled" });
+    expect(valueKeyOf(jsonOf(lookup.input.value))).toContain('{"invoice":4711}');
+    expect(valueIn(jsonOf(lookup.output.value))).toEqual({ state: "unsettled" });
     expect(failed?.failures.map(({ message }) => message)).toEqual(
       name.startsWith("ai ") ? ["Error: mailbox full"] : undefined,
     );

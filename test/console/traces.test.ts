@@ -100,7 +100,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, ".failed-trace", "no price");
     await client.prices.set("house-reader", { input: 2, output: 8 });
     await page.reload();
-    await shows(page, ".failed-trace [title='1 of 2 calls has no price']", "about $2.00 or more");
+    await shows(page, ".failed-trace [title='1 of 2 calls has no tokens']", "about $2.00 or more");
     await page.locator(".trace-error").waitFor();
     await expectAccessible(page, "trace-excerpts");
 
@@ -194,6 +194,8 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, ".trace-gap", "1 parent span is missing");
     const live = page.getByRole("status").getByText("live", { exact: true });
     await live.waitFor();
+    // The page sets its timer a frame after it has drawn.
+    await page.clock.runFor(1000);
     await page.clock.fastForward("11:00");
     await live.waitFor({ state: "detached" });
   });
@@ -206,7 +208,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await using tab = await open(`${server.url}/console/traces?prefix=many/otel/&sort=spans`);
     const { page } = tab;
     const first = ".trace-table tbody tr:first-child";
-    await shows(page, "[role=status]", "The newest 50 traces. Sorting covers only these");
+    await shows(page, "[role=status]", "The newest 50 traces. Duration sorts the whole period");
     await shows(page, first, /ok11 ms11Conversation$/);
     await click(page, "Load 50 more");
     await shows(page, "[role=status]", "All 60 traces, 1 failed.");
@@ -216,9 +218,9 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, "[role=status]", "1 trace of this filter, 1 failed.");
     await page.getByLabel("Until").fill("2020-01-01");
     await page.getByLabel("Until").press("Enter");
-    await shows(page, ".card", "No trace matches.");
+    await shows(page, ".card", "No trace with a root span matches.");
     await page.getByLabel("Until").fill("soon");
     await page.getByLabel("Until").press("Enter");
-    await shows(page, ".problem", 'until is "soon"');
+    await page.locator("[name=until]:invalid").waitFor();
   });
 });

@@ -176,8 +176,8 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     };
     await send(server.url, [{ ...call, attributes, status: { code: 2, message: "429" } }]);
     await using tab = await open(`${server.url}/console/usage?during=2025-11`);
-    expect(await tab.page.getByRole("list", { name: "Models without a price" }).innerText()).toContain(
-      "no price for 1 of 1 call. A failed call usually has no tokens.",
+    expect(await tab.page.getByRole("list", { name: "Calls without tokens" }).innerText()).toContain(
+      "no tokens for 1 of 1 call. A failed call usually has none.",
     );
   });
 });
@@ -208,13 +208,12 @@ test.skipIf(lacksChromium)(
     await using tab = await open(`${other.url}/console/usage?during=all`);
     const { page } = tab;
     const row = page.locator("tr", { has: page.locator(".joined-names") });
-    expect(await row.innerText()).toMatch(/^gpt-4o-mini-2024-07-18\s+with gpt-4o-mini\s+2\s+1\s/);
+    expect(await row.innerText()).toMatch(
+      /^gpt-4o-mini-2024-07-18 1 call\s+with gpt-4o-mini 1 call\s+2\s+1\s/,
+    );
     expect(await row.getByRole("link", { name: dated }).getAttribute("href")).toContain(`model=${dated}`);
     await row.getByRole("link", { name: "gpt-4o-mini", exact: true }).click();
-    await page
-      .getByText(/^Question \d+$/)
-      .nth(1)
-      .waitFor();
+    await page.getByText("1 conversation shown").waitFor();
     expect(new URL(page.url()).searchParams.get("model")).toBe("gpt-4o-mini");
   },
 );

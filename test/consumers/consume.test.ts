@@ -66,12 +66,14 @@ describe("consume()", () => {
     expect(await drain(ledger, "c", { prefix: "c/" })).toEqual(["2"]);
   });
 
-  test("saves after a number of entries, and not after each", async () => {
+  test("handles no more than saveAfterEntries beyond the saved position", async () => {
     await add("d/", "1", "2", "3", "4", "5");
-    const lags: unknown[] = [];
+    const unsaved: number[] = [];
     const options = { prefix: "d/", saveAfterEntries: 2, saveAfterMs: 1e9, untilCaughtUp: true };
-    await ledger.consume("d", options, async () => lags.push(await lagOf("d")));
-    expect(lags).toEqual([5n, 5n, 3n, 3n, 1n]);
+    await ledger.consume("d", options, async () =>
+      unsaved.push(Number(await lagOf("d")) - 4 + unsaved.length),
+    );
+    expect([unsaved.length, Math.max(...unsaved) <= 2]).toEqual([5, true]);
   });
 
   test("saves after a time, also while a handler runs", async () => {
@@ -94,10 +96,14 @@ describe("consume()", () => {
 
   test("ends when a save in the background is refused", async () => {
     await add("g/", "1");
-    const running = ledger.consume("g", { prefix: "g/", saveAfterMs: 1 }, async () => {
-      await ledger.consumers.delete("g");
-      await ledger.consumers.save("g", { prefix: "other/", cursor: "" });
-    });
+    const running = ledger.consume(
+      "g",
+      { prefix: "g/", saveAfterMs: 60_000, saveAfterEntries: 1 },
+      async () => {
+        await ledger.consumers.delete("g");
+        await ledger.consumers.save("g", { prefix: "other/", cursor: "" });
+      },
+    );
     expect(await outcome(running)).toBe("CONSUMER_DIFFERS");
   });
 
@@ -126,6 +132,9 @@ describe("consume()", () => {
     [{ saveAfterMs: 0 }, "saveAfterMs is 0"],
     [{ saveAfterEntries: 1.5 }, "saveAfterEntries is 1.5"],
     [{ after: "now" }, "begins at the saved position"],
+    [{ concurrency: 0 }, "concurrency is 0"],
+    [{ share: { index: 4, count: 4 } }, "an index from 0 that is below it"],
+    [{ share: { count: 4 } }, "give { index, count }"],
     ["orders/", "give a plain object with any of signal, prefix"],
   ])("refuses the options %j", async (options, text) => {
     expect(await ledger.consume("x", options as never, () => {}).catch(String)).toContain(text);
@@ -135,10 +144,10 @@ describe("consume()", () => {
 describe("consume() on a ledger in trouble", () => {
   function fakeLedger(items: readonly object[], save: (cursor: string) => void): ConsumeCalls {
     return {
-      consumers: {
-        ...ledger.consumers,
-        get: () => Promise.reject(refused("CONSUMER_NOT_FOUND", "none")),
-        save: async (_, { cursor }) => save(cursor),
+      consumers: { get: () => Promise.reject(refused("CONSUMER_NOT_FOUND", "none")) },
+      async saveProgress({ cursor }) {
+        save(cursor);
+        return { hasOtherWorker: false };
       },
       async *watchAll({ onProgress }) {
         yield* items as WatchAllItem[];
@@ -154,7 +163,12 @@ describe("consume() on a ledger in trouble", () => {
   };
   const first = "Ag1".padEnd(55, "A");
   const items = [
-    { kind: "entry", cursor: first },
+    {
+      kind: "entry",
+      contextId: "c",
+      entry: { sequence: 1n, payload: new Uint8Array(), metadata: {} },
+      cursor: first,
+    },
     { ...failure, cursor: "Ag2".padEnd(55, "A") },
   ];
 
@@ -214,7 +228,7 @@ test("tail --consumer prints what is new, and consumers lists, resets and delete
   expect((await run("consumers", "reset", "t", "--to", "now")).lines[0]?.[3]).toBe("0");
   expect(await tail()).toEqual([]);
   const listed = (await run("consumers", "--json")).lines.map(([line = ""]): unknown => JSON.parse(line));
-  const lag = { entries: "0", lowerBound: false, seconds: 0 };
+  const lag = { entries: "0", lowerBound: false, seconds: 0, first: "" };
   expect(listed).toContainEqual(expect.objectContaining({ name: "t", lag }));
   const junk = await run("consumers", "reset", "t", "--to", "junk");
   expect(junk.err).not.toContain("leave it out");

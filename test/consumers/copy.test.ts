@@ -29,11 +29,11 @@ class MovingLedger {
   }
 
   /** Serves the ledger for `work`, and kills the server of a directory. */
-  async serve(work: (client: Client) => Promise<void>): Promise<void> {
+  async serve(work: (client: Client, url: string) => Promise<void>): Promise<void> {
     const isDirectory = this.place.startsWith("/");
     const flags = ["--store", this.place, "--key-file", this.#keyFile];
     await using server = await startServerProcess(isDirectory ? { data: this.place } : { flags });
-    await work(createLedgerClient({ url: server.url }));
+    await work(createLedgerClient({ url: server.url }), server.url);
     if (isDirectory) return await server.kill();
     server.signal("SIGTERM");
     await server.exited;
@@ -102,6 +102,8 @@ test("consumers move to another directory and back", () =>
 
 describePostgres("consumers", (database) => {
   releaseTest("move to a database and back", () => movesThereAndBack(() => database().newDatabase()));
+  test("get causes before their effects from a copy in a database", () =>
+    keepsCauses(async (ledger) => void (await ledger.copyTo(await database().newDatabase()))));
 });
 
 test("a consumer misses nothing in a target that was filled in advance, in another order", async () => {
@@ -132,6 +134,41 @@ test.each([
   expect(stderr).toContain(told);
   expect(stderr).not.toContain("copied the positions");
 });
+
+/** Appends entries with causes at random, moves the ledger, and follows it from the beginning. */
+async function keepsCauses(move: (ledger: MovingLedger, folder: string) => Promise<void>): Promise<void> {
+  using folder = temporaryDirectory();
+  const ledger = new MovingLedger(`${folder.path}/first`);
+  const random = new SeededRandom(45, 1);
+  const all: string[] = [];
+  await ledger.serve(async (client, url) => {
+    for (let step = 0; step < 60; step += 1) {
+      const causes = step > 5 && random.below(3) > 0 ? [random.pick(all.slice(-4))] : [];
+      const { entry } = await client.append(`shop/${random.below(8)}`, "k", "", { causes });
+      all.push(`${entry.context}@${entry.sequence}`);
+      if (step === 30) await client.consumers.save("halfway", { cursor: "now" });
+    }
+    expect((await runExecutable(["backup", `${folder.path}/backup`, "--url", url])).code).toBe(0);
+  });
+  await move(ledger, folder.path);
+  const seen = new Set<string>();
+  await ledger.serve((client) =>
+    client.consume("new", { prefix: "shop/", untilCaughtUp: true }, ({ entry }) => {
+      expect(entry.causes.filter(({ context, sequence }) => !seen.has(`${context}@${sequence}`))).toEqual([]);
+      seen.add(`${entry.context}@${entry.sequence}`);
+    }),
+  );
+  expect(seen).toEqual(new Set(all));
+}
+
+test("a copy gives causes before their effects", () =>
+  keepsCauses(async (ledger, folder) => void (await ledger.copyTo(`${folder}/second`))));
+
+test("a restored ledger gives causes before their effects", () =>
+  keepsCauses(async (ledger, folder) => {
+    ledger.place = `${folder}/restored`;
+    expect((await runExecutable(["restore", `${folder}/backup`, "--data", ledger.place])).code).toBe(0);
+  }));
 
 function overwriteRootPage(file: string, table: string): void {
   const db = new Database(file);

@@ -22,7 +22,11 @@ test.each(["list", "get"] as const)(
       counted.push(prefix);
       return { entries: 0, isLowerBound: false, oldestAtNs: undefined };
     };
-    const consumers = new Consumers({ store, ledger: { lag }, clock });
+    const consumers = new Consumers({
+      store,
+      ledger: { lag, follow: (...asked) => ledger.follow(...asked) },
+      clock,
+    });
     const read = (id: string): Promise<string> => {
       const pass = passOf(ledger, callerWith([`read:${id}/*`, `append:${id}/*`], { id }));
       return reasonOf(() =>

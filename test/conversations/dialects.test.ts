@@ -118,6 +118,12 @@ describe("a model's call", () => {
     expect(read(attributes, record)).toMatchObject({ kind: "llm", lines: exchange, caveats: [] });
   });
 
+  test("has an answer where its history has only a list of tool calls", () => {
+    const call = { id: "c1", type: "function", function: { name: "hours", arguments: "{}" } };
+    const { input } = read({ ...chat, "gen_ai.prompt": [question, [call, { id: "", type: "" }]] });
+    expect(input.messages[1]).toMatchObject({ role: "assistant", parts: [{ id: "c1", name: "hours" }] });
+  });
+
   test("has a tool call once that is written twice", () => {
     const names = ["tool_calls", "contents"].map(
       (list) => `llm.output_messages.0.message.${list}.0.tool_call`,

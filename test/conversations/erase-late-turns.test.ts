@@ -3,6 +3,7 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { MarkerStore } from "../../src/answers/erasure/late/marker-store.ts";
 import { RecentMarkers } from "../../src/answers/erasure/late/recent-markers.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { attributes } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
@@ -12,7 +13,7 @@ setDefaultTimeout(4 * patienceMs);
 const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 const server = await startInProcessServer(workerUrl, { auth: "always" });
 afterAll(() => server[Symbol.asyncDispose]());
-const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const token = await firstToken(server);
 const newShop = (): Shop => new Shop(server.url, token);
 const quiet = { complete: true, stays: [] };
 

@@ -12,7 +12,7 @@ import { patienceMs } from "../support/until.ts";
 import { cli, turnOf } from "./erasing.ts";
 import { behindExceptIn } from "./lagging-copies.ts";
 
-setDefaultTimeout(patienceMs);
+setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });

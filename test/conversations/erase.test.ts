@@ -1,5 +1,6 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createHash } from "node:crypto";
+import { segmentOf } from "../../src/api/otel/layout.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
 import { send } from "../console/recorded-traces.ts";
@@ -153,6 +154,87 @@ test("log records with only a session id are erased, and namesakes under any pre
   expect([await left("loggedword"), await left("logged2word")]).toEqual([0, 1]);
 });
 
+test("log records whose resource has the session id are erased, unless they name another chat", async () => {
+  await send(url, turnOf({ trace: "visit", conversation: "visit", word: "visitword" }));
+  const resource = { attributes: { "service.name": "shop", "session.id": "visit" } };
+  await send(url, [
+    { body: "visitword", attributes: {}, resource },
+    { body: "visitword again", attributes: { "session.id": "visit" }, resource },
+    { body: "besideword", attributes: { "session.id": "beside" }, resource },
+    { body: "besideword again", attributes: { "ai.telemetry.metadata.chatId": "beside" }, resource },
+  ]);
+  expect(await erase("otel/shop/visit")).toMatchObject({ code: 0 });
+  expect([await left("visitword"), await left("besideword")]).toEqual([0, 2]);
+});
+
+test.each([
+  ["langfuse.session.id", "traced"],
+  ["traceloop.association.properties.chat_id", "propertied"],
+  ["session.id", "long".repeat(80)],
+])("log records without a trace go with the chat that their %s names", async (attribute, name) => {
+  const [word, other] = [`${name.slice(0, 8)}word`, `${name.slice(0, 8)}other`];
+  await send(url, turnOf({ trace: word, conversation: name, word }));
+  const resource = { attributes: { "service.name": "shop" } };
+  await send(url, [
+    { body: word, attributes: { [attribute]: name }, resource },
+    { body: other, attributes: { [attribute]: `${name}2`, note: name }, resource },
+  ]);
+  expect(await erase(`otel/shop/${segmentOf(name)}`)).toMatchObject({ code: 0 });
+  expect([await left(word), await left(other)]).toEqual([0, 1]);
+});
+
+test("the operator's attribute decides which chat a log record without a trace names", async () => {
+  await cli(url, ["attributes", "set", "helpdesk", "--conversation", "app.customer+app.ticket"]);
+  const resource = { attributes: { "service.name": "helpdesk" } };
+  const attributes = { "app.customer": "c1", "app.ticket": "7" };
+  const spans = turnOf({ trace: "ticket", conversation: "", word: "ticketword" });
+  await send(
+    url,
+    spans.map((span) => ({
+      ...span,
+      resource,
+      attributes: { ...(span["attributes"] as object), ...attributes },
+    })),
+  );
+  await send(url, [
+    { body: "ticketword", attributes, resource },
+    { body: "nextword", attributes: { ...attributes, "app.ticket": "8" }, resource },
+    { body: "nextword again", attributes: { "langfuse.session.id": "c1:7" }, resource },
+  ]);
+  expect(await erase("otel/helpdesk/c1:7")).toMatchObject({ code: 0 });
+  expect([await left("ticketword"), await left("nextword")]).toEqual([0, 2]);
+});
+
+test("among many log records, the index finds those of a chat", async () => {
+  const resource = { attributes: { "service.name": "busy" } };
+  const spans = turnOf({ trace: "busy", conversation: "noisy", word: "noisyword" });
+  await send(
+    url,
+    spans.map((span) => ({ ...span, resource })),
+  );
+  await send(url, [
+    ...Array.from({ length: 1500 }, (_, at) => ({ body: `line ${at}`, attributes: {}, resource })),
+    { body: "noisyword", attributes: { "langfuse.session.id": "noisy" }, resource },
+    { body: "noisyword", attributes: { "langfuse.observation.metadata.thread_id": '"noisy"' }, resource },
+  ]);
+  expect(await erase("otel/busy/noisy")).toMatchObject({ code: 0 });
+  expect(await left("noisyword")).toBe(0);
+});
+
+test("under a shared id, another user keeps the log records whose resource has that id", async () => {
+  const service = { "service.name": "shop" };
+  for (const user of ["leaving", "staying"]) {
+    const [body, attributes] = [`${user}word`, { "user.id": user }];
+    await send(url, turnOf({ trace: user, conversation: "desk", word: `${user}turn`, user }));
+    await send(url, [{ body, attributes, resource: { attributes: { ...service, "session.id": "desk" } } }]);
+    await send(url, [
+      { body, attributes: { ...attributes, "session.id": "desk" }, resource: { attributes: service } },
+    ]);
+  }
+  expect(await erase("otel/shop/desk", {}, "--user", "leaving")).toMatchObject({ code: 0 });
+  expect([await left("leavingword"), await left("stayingword")]).toEqual([0, 2]);
+});
+
 test("the plan of --user names the other users of a conversation", async () => {
   for (const user of ["first", "second"])
     await send(url, turnOf({ trace: user, conversation: "group", word: "groupword", user }));
@@ -278,6 +360,8 @@ test.each([
       const { conversationsWithoutUser, notices } = await client.eraseUser(name, options);
       return { conversationsWithoutUser, notices };
     };
+    // A list brings the catalog up to date. Behind the chats of earlier tests, the count would have a notice.
+    await client.conversations();
     const before = await remarksOf("nobody");
     expect(before).toEqual({ conversationsWithoutUser: expect.any(Number), notices: [] });
     for (const named of [user, undefined])

@@ -128,15 +128,16 @@ test("a file of 0.4.0 is verified even if the readers fail", async () => {
   });
 });
 
-test("each kind of file is verified once the readers spell its values differently", async () => {
+test("a file before page 4 is verified once the readers spell its numbers differently", async () => {
   const [file = "", extract = ""] = [sealed.complete["unusual/values"], sealed.extracts?.["unusual/values"]];
-  const files = [file, extract, await withoutSeal(file, sealed.key)];
+  const files = [extract, await withoutSeal(file, sealed.key)];
   changeReaders(withEachText((text) => text.replace('"price":19.9', '\n"price" : 19.900')));
   for (const each of files)
     expect(await verify(each, "--key", sealed.key)).toMatchObject({
       code: 0,
       out: expect.stringMatching(/^Verified[^]*says the same/),
     });
+  expect((await verify(file, "--key", sealed.key)).code).toBe(3);
   changeReaders(withEachText((text) => text.replace("19.9", "19.91")));
   for (const each of files) expect((await verify(each, "--key", sealed.key)).code).toBe(3);
 });

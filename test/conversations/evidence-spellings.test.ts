@@ -31,11 +31,12 @@ function isSame(
   today: string,
   citation = quoteOf(1),
   stored = "null",
+  { page = 3, key = "" } = {},
 ): boolean {
   const reading = readingOf(messageOf(kind, listed));
-  const entry = create(EntrySchema, { sequence: 1n, payload: Buffer.from(`{"value":${stored}}`) });
+  const entry = create(EntrySchema, { sequence: 1n, key, payload: Buffer.from(`{"value":${stored}}`) });
   const found = { reading: readingOf(messageOf(kind, today)), disclosed: new Map([["chat", [entry]]]) };
-  return compare(reading, withTexts(reading, [citation]), found).differences.length === 0;
+  return compare(reading, withTexts(reading, [citation]), found, page).differences.length === 0;
 }
 
 test.each([
@@ -90,6 +91,21 @@ test("the arguments of a call are JSON, also within a string or where they are r
   expect(isSameWith(quoteOf(2), '{"price":1990e-2}')).toBe(false);
 });
 
+test("a file before page 4 may have the JSON in a string of a span as its readers have written it again", () => {
+  const today = '{"price": 19.90}';
+  const isSameIn = (page: number, listed: string, kind = "result"): boolean =>
+    isSame(kind, listed, today, quoteOf(1, "value", null), JSON.stringify(today), { page, key: "span" });
+  expect(isSameIn(3, '{"price":19.9}')).toBe(true);
+  expect(isSameIn(3, '{"price":1990e-2}')).toBe(false);
+  expect(isSameIn(3, '{"price":19.9}', "text")).toBe(false);
+  expect(isSameIn(4, '{"price":19.9}')).toBe(false);
+});
+
+test.each(["call", "result"])("from page 4 on, a %s has the digits of its entry", (kind) => {
+  const today = '{"price":19.90}';
+  expect(isSame(kind, '{"price":19.9}', today, quoteOf(1, "value"), today, { page: 4 })).toBe(false);
+});
+
 test("in a message, JSON and numbers are wordings", () => {
   expect(isSame("text", '{"price":19.9}', '{"price": 19.90}')).toBe(false);
   expect(isSame("text", "1.1", "1.10")).toBe(false);
@@ -99,7 +115,7 @@ test("an answer is the same as its steps, unless one of them has facts of its ow
   const whole = readingOf(messageOf("text", "Let me see.", "Done."));
   const differencesWith = (change: Partial<ReadingMessage>): readonly string[] => {
     const steps = [messageOf("text", "Let me see."), { ...messageOf("text", "Done."), ...change }];
-    return compare(whole, undefined, { reading: readingOf(...steps), disclosed: new Map() }).differences;
+    return compare(whole, undefined, { reading: readingOf(...steps), disclosed: new Map() }, 3).differences;
   };
   expect(differencesWith({})).toEqual([]);
   for (const change of [{ role: "user" }, { timeS: 10 }, { sequence: 2 }, { marks: ["removed"] }])

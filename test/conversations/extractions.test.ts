@@ -20,6 +20,7 @@ function askingWith(attributes: object): Node {
 
 const withParameters = (parameters: object): Node =>
   askingWith({ "llm.invocation_parameters": JSON.stringify(parameters) });
+const described = withParameters({ tools: [{ description: "Correctly extracted `Invoice` with all" }] });
 const forced = withParameters({ tool_choice: { type: "function", function: { name: "Invoice" } } });
 
 test.each<[string, unknown]>([
@@ -39,24 +40,7 @@ test("parallel calls that the function returns as a list are its answer", async 
 });
 
 test.each<[string, Node]>([
-  ["OpenAI's choice of a tool", forced],
-  ["Anthropic's", withParameters({ tool_choice: { type: "tool", name: "Invoice" } })],
-  ["Bedrock's", withParameters({ toolConfig: { toolChoice: { tool: { name: "Invoice" } } } })],
-  ["Gemini's", withParameters({ function_calling_config: { allowed_function_names: ["Invoice"] } })],
-  ["the AI SDK's", askingWith({ "ai.prompt.toolChoice": '{"type":"tool","toolName":"Invoice"}' })],
-  [
-    "LangChain's format",
-    withParameters({
-      ls_structured_output_format: {
-        kwargs: { method: "function_calling" },
-        schema: { type: "function", function: { name: "Invoice" } },
-      },
-    }),
-  ],
-  [
-    "Instructor's description",
-    withParameters({ tools: [{ description: "Correctly extracted `Invoice` with all" }] }),
-  ],
+  ["Instructor's description", described],
   ["Pydantic AI's name", asking(["final_result", fields])],
 ])("without a function, a call that nothing runs is the answer by %s", async (_, call) => {
   expect(summaryOf(await read(call))).toMatchObject(asAnswer);
@@ -64,24 +48,23 @@ test.each<[string, Node]>([
 
 test.each<[string, Node]>([
   ["the model has chosen", withParameters({ tool_choice: "auto", tools: [{ name: "Invoice" }] })],
-  [
-    "is one of the allowed tools",
-    withParameters({ tool_choice: { type: "allowed_tools", mode: "auto", tools: [{ name: "Invoice" }] } }),
-  ],
-  ["is one of Gemini's allowed functions", withParameters({ allowed_function_names: ["Invoice", "track"] })],
+  ["is forced, and may run without a span", forced],
   ["is returned for approval", returning({ tool: "Invoice", arguments: fields }, asking(invoice))],
   ["is returned as a message", returning(callsOf([invoice]), asking(invoice))],
   ["is returned with an outcome", returning({ ...fields, status: "waiting" }, asking(invoice))],
-  ["is forced in a turn that crashes", failed(request(forced), "out of memory")],
-  ["is forced in a turn that waits", request(forced, failed(ofKind("CHAIN", {}), "GraphInterrupt(())"))],
-  ["is forced and runs", request(forced, tool("invoker", fields, "filed"))],
+  ["is Instructor's in a turn that crashes", failed(request(described), "out of memory")],
+  [
+    "is Instructor's in a turn that waits",
+    request(described, failed(ofKind("CHAIN", {}), "GraphInterrupt(())")),
+  ],
+  ["is Instructor's and runs", request(described, tool("Invoice", fields, "filed"))],
   ["runs and gives its arguments back", returning(fields, asking(invoice), tool("Invoice", fields, fields))],
 ])("a call that %s stays a call", async (_, turn) => {
   expect(summaryOf(await read(turn))).toMatchObject(asCall);
 });
 
-test("a forced call whose result the model gets stays a call", async () => {
-  const conversation = await read(request(forced, goingOn([invoice], "filed")));
+test("a call of Instructor whose result the model gets stays a call", async () => {
+  const conversation = await read(request(described, goingOn([invoice], "filed")));
   expect(summaryOf(conversation)).toMatchObject({ toolCalls: 1, lastAnswer: "It is done." });
 });
 

@@ -136,9 +136,9 @@ test.each<[string, Turn[], ReturnType<typeof sumOf>]>([
     { ...tokens, cost: 8 },
   ],
   [
-    "a failed span without tokens takes none, since its retry may count them",
+    "a failed span without tokens takes the stored ones",
     [{ stored: { tokens }, traced: { hasFailed: true } }],
-    { input: 0, output: 0, cost: 0 },
+    { ...tokens, cost: 0 },
   ],
   [
     "a stored total is not added to the costs of its spans",

@@ -3,11 +3,16 @@
 import { describe, expect, test } from "bun:test";
 import { readingFrom } from "../../src/answers/evidence/read-disclosed.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
-import { noText, uncountedCall } from "../../src/readers/formats/otel/lack-caveats.ts";
+import {
+  bareCall,
+  estimatedTokens,
+  noText,
+  uncountedCall,
+} from "../../src/readers/formats/otel/lack-caveats.ts";
 import { unpackedLimit } from "../../src/readers/formats/otel/shared-contents.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
-import { abridgersOf } from "../../src/readers/shared-reading.ts";
+import { abridgersOf } from "../../src/readers/abridgement.ts";
 import { summaryOf } from "../../src/readers/summary.ts";
 import { everyRecordingFile, loadRecording } from "../recordings/recordings.ts";
 import { portOf } from "./contexts-port.ts";
@@ -91,6 +96,7 @@ const read = async (...spans: WrittenSpan[]): Promise<Conversation> =>
   conversationIn(await storedSpans(spans), "otel/shop/chat");
 const tokensIn = (name: string): string => `tokens that arrived in the attribute ${name} are not in the sums`;
 const textIn = (name: string): string => `text that arrived in the attribute ${name} is not shown`;
+const openLlmetry = "@traceloop/instrumentation-openai";
 const embedding = { "gen_ai.operation.name": "embeddings", "gen_ai.request.model": "vectors-1" };
 
 test.each<[string, WrittenSpan[], string[]]>([
@@ -101,6 +107,35 @@ test.each<[string, WrittenSpan[], string[]]>([
   ["the sum of a turn", [root({ "desk.total_tokens": 94 }), call()], []],
   ["more than its calls have", [root({ "desk.total_tokens": 500 }), call()], [tokensIn("desk.total_tokens")]],
   ["the size of a document", [root(), call(), beside({ "chunk.page_tokens": 31 })], []],
+  [
+    "a further count in a response",
+    [
+      root(),
+      call({
+        "output.value": JSON.stringify({
+          usage: { prompt_tokens: 90, completion_tokens: 4, draft_tokens: 31 },
+        }),
+      }),
+    ],
+    [tokensIn("output.value")],
+  ],
+  [
+    "a cost under an unknown name",
+    [root(), call({ "gen_ai.bill.cost_usd": 0.5 })],
+    ["a cost that arrived in the attribute gen_ai.bill.cost_usd is not in the sums"],
+  ],
+  ["a copy of a cost", [root({ "llm.turn_cost": 0.5 }), call({ "gen_ai.usage.total_cost": 0.5 })], []],
+  ["the cost of an order", [root({ "order.total_cost": 19.9 }), call({ "gen_ai.max_cost": 1 })], []],
+  [
+    "a call without contents beside a complete one",
+    [root(), { ...call(), end: 5 }, beside({ ...bare, "gen_ai.request.model": "alias" })],
+    [bareCall.text.split(": ")[0] ?? ""],
+  ],
+  [
+    "tokens that OpenLLMetry may have estimated",
+    [root(), { ...call(), scope: openLlmetry }],
+    [estimatedTokens.text.split(": ")[0] ?? ""],
+  ],
   ["an embedding without tokens", [root(), call(), beside(embedding)], [uncountedCall.text]],
   ["one with tokens", [root(), call(), beside({ ...embedding, "gen_ai.usage.input_tokens": 7 })], []],
   ["a copy of the question", [root({ "desk.question": bike }), call()], []],
@@ -139,6 +174,17 @@ test.each<[string, WrittenSpan[], string[]]>([
   } finally {
     unpackedLimit.bytes = bytes;
   }
+});
+
+test("the tokens of another layer win over OpenLLMetry's estimate within it", async () => {
+  const id = { "gen_ai.response.id": "chatcmpl-x7Kq2LmP9aZ4" };
+  const estimate = call({ ...id, "gen_ai.usage.input_tokens": 70, "gen_ai.usage.output_tokens": 3 });
+  const conversation = await read(
+    root(),
+    { ...call(id), end: 8 },
+    { ...estimate, id: 3, parent: 2, scope: openLlmetry },
+  );
+  expect(summaryOf(conversation)).toMatchObject({ inputTokens: 90n, problem: "" });
 });
 
 describe.each(["whole", "lossless", "brief"] as const)("a %s reading", (detail) => {

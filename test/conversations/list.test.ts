@@ -79,7 +79,7 @@ function countsOf(
   return countConversations(
     call,
     { ...create(ListConversationsRequestSchema), joinTwins: true, ...asked },
-    isQuick,
+    { quick: isQuick },
   );
 }
 
@@ -135,6 +135,19 @@ test.each([
   expect([await idsOf({ sort }), await idsOf({ sort, prefix: "t/" }, "t/*")]).toEqual([ids, ids]);
 });
 
+test("with a period, a row and its place have only the steps of that period", async () => {
+  await fillMonth();
+  const during = "2023-03-05..";
+  const rows = await listOf({ sort: "tokens", during });
+  expect(rows.map(({ id, inputTokens }) => `${id} ${inputTokens}`)).toEqual([
+    "t/b 50",
+    "t/d 30",
+    "t/c 10",
+    "t/a 0",
+  ]);
+  expect(await idsOf({ sort: "duration", during })).toBe("d c b a");
+});
+
 test("refuses a later page by cost after a price has changed", async () => {
   await fillMonth();
   const { nextPageToken: pageToken } = await pageOf({ sort: "cost", limit: 1 });
@@ -149,7 +162,7 @@ test("words narrow a list in any order, also without an index", async () => {
   expect(await listOf({ text: "days 12" })).toMatchObject([
     { id: "t/a", match: { contextId: "t/a", sequence: 2n, role: "assistant", excerpt: "On day 12" } },
   ]);
-  expect(await idsOf({ text: "day", sort: "cost", during: "2023-03-05.." }, "t/*")).toBe("d a c b");
+  expect(await idsOf({ text: "day", sort: "cost", during: "2023-03-05.." }, "t/*")).toBe("d c b a");
 });
 
 async function fillFailures(): Promise<void> {

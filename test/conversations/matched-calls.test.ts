@@ -3,6 +3,7 @@
 import { expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
 import { briefAbridgers, losslessAbridgers } from "../../src/readers/abridgement.ts";
+import { valueKeyOf } from "../../src/readers/formats/values.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
@@ -10,14 +11,13 @@ import { asking, type Asked, goingOn, tool } from "./called-tools.ts";
 import { portOf } from "./contexts-port.ts";
 import { failed, model, type Node, ofKind, read, request, rolesOf, storedTrees } from "./span-trees.ts";
 
-const decoder = new TextDecoder();
 const refund: Asked = ["refund", { order: 5 }];
 
 function runsOf(conversation: Conversation): string[] {
   return stepsOf(conversation)
     .filter(({ kind }) => kind === "tool")
     .map(({ tool: name, call, result }) =>
-      [name, decoder.decode(call?.arguments), decoder.decode(result?.value)].join(" "),
+      [name, call && valueKeyOf(call.arguments), result && valueKeyOf(result.value)].join(" "),
     );
 }
 
@@ -129,10 +129,11 @@ test("a span after the result is not the call", async () => {
   expect(runsOf(await read(turn))).toEqual(['refund {"order":5} "paid"', 'audit {"order":5} "noted"']);
 });
 
-test("a failed span without arguments is the call at its place", async () => {
-  expect(await runsBetween([refund], failed(tool("invoker"), "no money"))).toEqual([
-    'refund {"order":5} "no money"',
-  ]);
+test("a span of another name is a call of its own, unless the model has got its result", async () => {
+  const namesAfter = async (span: Node): Promise<unknown[]> =>
+    runsOf(await read(request(asking(refund), span))).map((run) => run.split(" ", 1)[0]);
+  expect(await namesAfter(tool("delete", { order: 5 }, "deleted"))).toEqual(["refund", "delete"]);
+  expect(await namesAfter(failed(tool("delete"), "locked"))).toEqual(["refund", "delete"]);
 });
 
 test.each<[string, Node]>([

@@ -86,7 +86,7 @@ test("a copy has the further columns of the person's imported rows, and none of 
     "T-1,c7,Customer,Call my new number.,ownname,555 0102,,,",
   ];
   await Bun.write(file, rows.join("\n"));
-  expect((await cli(url, ["import", file])).code).toBe(0);
+  expect((await cli(url, ["import", file, "--merge"])).code).toBe(0);
   const { files } = await copyOf(client, "c7");
   const text = files.text("conversations/0001-t-1-group-chat.txt");
   expect(text).toMatch(/Where is my parcel\?[^]*Full Name: ownname\n {4}Phone: 555 0101[^]*Phone: 555 0102/);

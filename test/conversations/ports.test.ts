@@ -8,6 +8,7 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 import { derivation } from "../../src/readers/derivation.ts";
 import { conversationIdOf, unlessDenied } from "../../src/readers/members.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { cli } from "./evidence-data.ts";
 
 /** The sizes around a first page, and entries that fill pages by their bytes. */
@@ -75,7 +76,7 @@ test("the client's port denies as the server's does, and a command reports the c
   const { url } = server;
   const admin = createLedgerClient({
     url,
-    token: (await Bun.file(`${server.data}/admin.token`).text()).trim(),
+    token: await firstToken(server),
   });
   const { token } = await admin.access.issue("reader", ["read:other"]);
   const port = clientPort(createLedgerClient({ url, token }));

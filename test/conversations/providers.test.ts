@@ -112,5 +112,7 @@ test.each([
 test("the contents of a call have all its arguments", () => {
   const input = { id: "quince", data: { status: "ripe" } };
   const parts = partsOf({ type: "tool_use", id: "a", name: "pick", input });
-  expect(contentsOf([{ parts }], "1")).toEqual([{ value: [["pick", input]], messageId: "1" }]);
+  expect(contentsOf([{ parts }], "1")).toEqual([
+    { value: [["pick", input]], messageId: "1", isInstruction: false },
+  ]);
 });

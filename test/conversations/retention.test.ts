@@ -337,7 +337,8 @@ test("traces whose pointers are erased, and logs at the service, go with their o
     await sendChat(world.url, name, `${name}word`);
     const pointer = { contextId: `otel/shop/${name}`, from: 1n, to: 1n };
     await world.ledger.erasures.erase({ ...pointer, by: "", reason: "", idempotencyKey: "" }, never);
-    await send(world.url, [{ body: `${name}word`, attributes: { "session.id": name }, resource }]);
+    for (const attribute of ["session.id", "langfuse.session.id"])
+      await send(world.url, [{ body: `${name}word`, attributes: { [attribute]: name }, resource }]);
   }
   world.clock.wallNs += 20n * dayNs;
   await send(world.url, [{ body: "late", attributes: { "session.id": "used" }, resource }]);

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { userOf } from "../../src/readers/formats/otel/span.ts";
+import { recordIn } from "../../src/readers/formats/otel/telemetry-record.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 
 test.each<[JsonObject, string | undefined]>([
@@ -12,4 +13,12 @@ test.each<[JsonObject, string | undefined]>([
   [{ "langfuse.observation.metadata": '{"langfuse_user_id": "u-7"}' }, "u-7"],
 ])("the metadata of a run in %j names the user %p", (attributes, user) => {
   expect(userOf({ record: {}, attributes, resourceAttributes: {} })).toBe(user);
+});
+
+test.each([
+  ["langtrace_python_sdk.instrumentation.openai.instrumentation", "u-7"],
+  ["shop", undefined],
+])("a plain user_id in the scope %s names the user %p", (name, user) => {
+  const span = recordIn({ resource: {}, scope: { name }, attributes: { user_id: "u-7" } });
+  expect(userOf(span ?? expect.unreachable())).toBe(user);
 });

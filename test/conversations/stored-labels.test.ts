@@ -4,7 +4,7 @@ import { describe, expect, test } from "bun:test";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
-import { abridgersOf } from "../../src/readers/shared-reading.ts";
+import { abridgersOf } from "../../src/readers/abridgement.ts";
 import { type Step, stepsOf } from "../../src/readers/steps.ts";
 import { joinedChat, readHalves, stepsOfHalves } from "../../src/readers/twins/chat.ts";
 import { joinedSteps } from "../../src/readers/twins/step-pairs.ts";

@@ -95,9 +95,12 @@ describe("the question", () => {
     );
   });
 
-  test("is a guess in a single prompt with documents, if no span has it", async () => {
-    const call = model(rules, [`Context:\n${page}\n\nQuestion: ${bike}\nAnswer briefly.`], forBike);
-    expect(await reading(call)).toEqual({ chat: [bike, forBike], isGuess: true });
+  test("stays whole in a single prompt with documents, which a person may have pasted", async () => {
+    const prompt = `Context:\n${page}\n\nQuestion: ${bike}\nAnswer briefly.`;
+    expect(await reading(model(rules, [prompt], forBike))).toEqual({
+      chat: [prompt, forBike],
+      isGuess: true,
+    });
   });
 
   test("is a guess in a template without a label, and none in one with a label", async () => {

@@ -219,14 +219,14 @@ describe("turns", () => {
     expect([chatOf(conversation), conversation.caveats.length]).toEqual([turns.flat(), 1]);
   });
 
-  test("that end after a side call have its question", async () => {
+  test("are not made of a side call", async () => {
     const guard = (question: string): Node => model("Is it safe?", [question], "safe");
     const conversation = await read(
       request(guard(bike), first),
       request(guard(dog), second),
       failed(request(guard(cat)), "500"),
     );
-    expect(chatOf(conversation).slice(4)).toEqual([cat]);
+    expect(chatOf(conversation)).toEqual([bike, forBike, dog, forDog]);
   });
 
   test("may have two messages of the user", async () => {
@@ -254,11 +254,39 @@ describe("turns", () => {
   const order = "Make it shorter.";
   const goingOn = (words: string): Node => model(rules, [bike, forBike, words], forDog);
 
-  test("within a span that has only the first question come with a caveat, if only a pause tells them", async () => {
-    expect((await read(run(bike, forDog, first, goingOn(order)))).caveats).toHaveLength(0);
-    expect((await read(run(bike, forDog, first, { ...goingOn(order), delayMs: 9000 }))).caveats).toHaveLength(
-      1,
-    );
+  test.each([forBike, "Bikes: 3 € 🚲"])(
+    "within one span may be quick replies to %p, with a caveat",
+    async (answer) => {
+      const chat = [bike, answer, "Cancel it.", forDog, "Cancel it.", forCat];
+      const calls = [1, 3, 5].map((end) => model(rules, chat.slice(0, end), chat[end]));
+      const conversation = await read(run(bike, forCat, ...calls));
+      expect([chatOf(conversation), conversation.caveats.length]).toEqual([chat, 1]);
+    },
+  );
+
+  test("whose first question is edited stay, marked", async () => {
+    const again = [model(rules, [dog], forDog), model(rules, [dog, forDog, cat], forCat)];
+    const rest = [dog, forDog, cat, forCat];
+    expect(chatOf(await read(first, ...again))).toEqual([`(${bike})`, `(${forBike})`, ...rest]);
+    expect(chatOf(await read(model("You know bikes.", [bike], forBike), ...again))).toEqual(turns.flat());
+    expect(chatOf(await read(first, second, model(rules, [cat], forCat)))).toEqual(turns.flat());
+  });
+
+  test("without a history may quote an earlier answer, and may be left out of the next history", async () => {
+    const quoting = `You said "${forBike}" Why?`;
+    expect(chatOf(await read(first, model("You explain.", [quoting], forDog)))).toEqual([
+      bike,
+      forBike,
+      quoting,
+      forDog,
+    ]);
+    const aside = model("You know cats.", [cat], forCat);
+    expect(chatOf(await read(first, aside, second))).toEqual([bike, forBike, cat, forCat, dog, forDog]);
+  });
+
+  test("that have recorded nothing are not added to those of the next history", async () => {
+    const bare = request({ attributes: { "gen_ai.operation.name": "chat", "gen_ai.usage.input_tokens": 9 } });
+    expect(chatOf(await read(request(first), bare, bare, request(third)))).toEqual(turns.flat());
   });
 
   test("within one span need no question mark, if it has the last of them or each comes after a pause", async () => {
@@ -274,23 +302,15 @@ describe("turns", () => {
   });
 
   test.each<[string, Node[], string[]]>([
-    ["an order", [run(bike, forDog, first, goingOn(order))], [bike]],
+    [
+      "an order after an answer in JSON",
+      [run(bike, forDog, model(rules, [bike], "{}"), model(rules, [bike, "{}", order], forDog))],
+      [bike],
+    ],
     [
       "the question of a critic",
       [run(bike, forDog, first, model("Find a fault.", [forBike], dog), second)],
       [bike],
-    ],
-    [
-      "a question that each turn has",
-      [bike, cat].map((question) =>
-        run(
-          question,
-          forDog,
-          model(rules, [question], forBike),
-          model(rules, [question, forBike, "Are you sure?"], forDog),
-        ),
-      ),
-      [bike, cat],
     ],
     [
       "a question that the next history lacks",
@@ -351,6 +371,49 @@ describe("turns", () => {
   test("are not made of indexing", async () => {
     const { messages } = await read(run("A long document.", undefined, ofKind("EMBEDDING", {})));
     expect(messages.map(isSaid)).toEqual([false]);
+  });
+});
+
+describe.each<[string, (choices: readonly { finish_reason: string; content: string }[]) => object]>([
+  ["a list of messages", (choices) => ({ "gen_ai.output.messages": JSON.stringify(choices) })],
+  [
+    "a response",
+    (choices) => ({
+      "output.value": JSON.stringify({
+        choices: choices.map(({ finish_reason, content }) => ({
+          finish_reason,
+          message: { role: "assistant", content },
+        })),
+      }),
+    }),
+  ],
+])("of two choices in %s", (_, attributesOf) => {
+  const offering = (content: string, finish_reason = "stop"): Node => {
+    const choices = [
+      { content, finish_reason },
+      { content: forBike, finish_reason: "stop" },
+    ];
+    return { attributes: { ...model(rules, [bike]).attributes, ...attributesOf(choices) } };
+  };
+  const answersOf = ({ messages }: Conversation): unknown[][] =>
+    messages.flatMap((each) =>
+      each.role === "assistant" ? [[textOf(each), each.agent, each.dropped, each.finish]] : [],
+    );
+  const chosen = [forBike, undefined, undefined, "stop"];
+
+  test("the second stands apart, and is not abandoned", async () => {
+    expect(answersOf(await read(offering("No.")))[1]).toEqual([forBike, "another choice", undefined, "stop"]);
+  });
+
+  test("the second is the answer if the first is filtered", async () => {
+    const conversation = await read(offering("", "content_filter"));
+    expect(answersOf(conversation)).toEqual([chosen, ["", "another choice", undefined, "filtered"]]);
+    expect(stepsOf(conversation).map(({ status }) => status)).toEqual(["ok", "ok"]);
+  });
+
+  test("the second is the answer if the next history has it", async () => {
+    const conversation = await read(offering("No."), model(rules, [bike, forBike, dog], forDog));
+    expect(chatOf(conversation)).toEqual([bike, forBike, dog, forDog]);
   });
 });
 

@@ -235,6 +235,14 @@ test("halves of different users are not joined", () => {
   expect([of(ferret), of(["Find it", uniqueCall])]).toEqual([[], ["chats/1 ? otel/shop/1"]]);
 });
 
+test("a failed span takes no stored tokens that its retry may have", () => {
+  const failure: Said = { model: "small", parts: [{ kind: "notice", text: "503", isError: true }] };
+  const stored = half("chats/1", ["hi", { tokens: { input: 9, output: 2 } }]);
+  const retry: Said = { role: "assistant", tokens: { input: 8, output: 3 } };
+  const steps = joinedSteps([stored, half("otel/shop/1", ["hi", failure, retry])]);
+  expect(steps.flatMap(({ tokens }) => tokens?.input ?? [])).toEqual([8]);
+});
+
 test.each([
   ["T/chats/1", "T/otel/shop/1"],
   ["langgraph/T/1", "otel/T/shop/1"],

@@ -1,7 +1,8 @@
 /** Inferred links, on what real frameworks and instrumentations have stored. */
 
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
 import { rowsOf } from "../../console/why/layers.ts";
+import { linksDerivation } from "../../src/answers/causes/linked-conversation.ts";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { proveChain } from "../../src/client/make-chain.ts";
@@ -14,6 +15,7 @@ import { allRecordings } from "../console/recording.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
 import { withRepeats } from "../support/release-tier.ts";
+import { spansOfJob, traceIdOf } from "./batch-job.ts";
 import recalls from "./recorded-recalls.json";
 import { readTraceRecording, recordsOfRecording, traceRecordingNames } from "./trace-recording.ts";
 
@@ -228,6 +230,51 @@ test("each conversation of a shared trace has its own chain", async () => {
       `assistant: answer ${name}`,
       `user: question ${name}`,
     ]);
+});
+
+test("a walk in a trace of 600 chats reads only the first and its own, and links the whole trace once", async () => {
+  const job = { name: "ticket", chats: 600, isOneTrace: true };
+  await send(url, spansOfJob(job));
+  const trace = `otel/traces/${traceIdOf(job)}`;
+  using read = spyOn(linksDerivation, "read");
+  expect(await lines(`${trace}@500`)).toEqual([
+    "assistant: The answer to ticket 499 0.",
+    expect.stringMatching(/^user: /),
+  ]);
+  const linked = await Array.fromAsync(read.mock.results, ({ value }) => value as ReturnType<typeof read>);
+  expect(linked.map((derived) => derived?.value.spans?.length)).toEqual([601, 2]);
+  expect(linked[1]?.bytes).toBeLessThan((linked[0]?.bytes ?? 0) / 100);
+});
+
+test("a step in a shared trace follows from the question of its own chat, and of no other", async () => {
+  const traceId = "c".repeat(32);
+  const spansOf = (name: string, at: number): object[] => {
+    const [run, call, step] = [1, 2, 3].map((index) => spanIdOf(10 * at + index));
+    const times = (seconds: number): object => ({
+      startTimeUnixNano: `${1_800_000_000 + 10 * at + seconds}000000000`,
+      endTimeUnixNano: `${1_800_000_009 + 10 * at - seconds}000000000`,
+    });
+    const said = (role: string, content: string): string =>
+      JSON.stringify([{ role, parts: [{ type: "text", content }] }]);
+    const attributes = {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.input.messages": said("user", `question ${name}`),
+      "gen_ai.output.messages": said("assistant", `answer ${name}`),
+    };
+    return [
+      { traceId, name: `run ${name}`, spanId: run, attributes: { "session.id": name }, ...times(0) },
+      { traceId, name: "chat", spanId: call, parentSpanId: run, attributes, ...times(1) },
+      { traceId, name: `mail ${name}`, spanId: step, parentSpanId: run, ...times(2) },
+    ];
+  };
+  await send(url, ["first", "second"].flatMap(spansOf) as Parameters<typeof send>[1]);
+  const trace = `otel/traces/${traceId}`;
+  expect(await lines(`${trace}@6`)).toEqual([
+    "span: mail second",
+    "span: run second",
+    "user: question second",
+  ]);
+  expect((await lines(`${trace}@2`, { effects: true })).join()).not.toContain("second");
 });
 
 test("a traced recall is found from its memory, and spans that are each other's parents make no cycle", async () => {

@@ -7,6 +7,7 @@
 import { create } from "@bufbuild/protobuf";
 import { splitValue } from "../../src/client/split-value.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
+import { valueKeyOf } from "../../src/readers/formats/values.ts";
 import type { Message } from "../../src/readers/message.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -102,11 +103,10 @@ export async function conversationIn(
 
 /** Returns a line for each part. */
 export function linesOf(messages: readonly Message[]): string[] {
-  const decoder = new TextDecoder();
   return messages.flatMap(({ role, parts }) =>
     parts.map((part) => {
-      if (part.kind === "call") return `call ${part.name} ${decoder.decode(part.arguments)}`;
-      if (part.kind === "result") return `${part.isError ? "error" : "result"} ${decoder.decode(part.value)}`;
+      if (part.kind === "call") return `call ${part.name} ${valueKeyOf(part.arguments)}`;
+      if (part.kind === "result") return `${part.isError ? "error" : "result"} ${valueKeyOf(part.value)}`;
       return `${part.kind === "text" ? role : part.kind}: ${"text" in part ? part.text : ""}`;
     }),
   );

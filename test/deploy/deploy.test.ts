@@ -14,8 +14,9 @@ import { fields } from "../../src/system/config.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
+import { patienceMs } from "../support/until.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(4 * patienceMs);
 
 const promtool = Bun.which("promtool");
 const systemdAnalyze = Bun.which("systemd-analyze");
@@ -42,7 +43,7 @@ const { panels } = JSON.parse(dashboard) as Dashboard;
 
 describe("metrics", () => {
   // That page is generated from what the server answers.
-  const rows = metrics.matchAll(/^\| `(\w+)` +\| (counter|gauge|histogram) +\|/gm);
+  const rows = metrics.matchAll(/^\| `(\w+)\S*` +\| (counter|gauge|histogram) +\|/gm);
   const known = new Set(
     [...rows].flatMap(([, name = "", type]) =>
       type === "histogram" ? ["bucket", "sum", "count"].map((part) => `${name}_${part}`) : [name],

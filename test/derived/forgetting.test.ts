@@ -38,6 +38,17 @@ test("the index forgets before the wipe, and keeps the other entries", async () 
   await server.expectPlainAnswers("secret harmless");
 });
 
+test("the job drops the terms of recent texts after an erasure on another server, and not after each batch", async () => {
+  const { world, server } = await indexed(shared);
+  using forgetTexts = spyOn(server.engine, "forgetTexts");
+  await append(server.ledger, "d", { payload: "later" });
+  await server.catchUp();
+  expect(forgetTexts).not.toHaveBeenCalled();
+  await world.settle(erase(world.start(shared).ledger, "c", 1));
+  await world.settle(server.catchUp());
+  expect(forgetTexts).toHaveBeenCalledTimes(1);
+});
+
 test("a segment that the disk has no room to copy is rewritten in its own place", async () => {
   const { world, server, holders } = await indexed();
   const { indexStore } = world;

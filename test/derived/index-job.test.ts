@@ -13,13 +13,21 @@ async function indexedEntries(server: IndexServer): Promise<number> {
   return ((await server.manifest())?.segments ?? []).reduce((sum, { entries }) => sum + entries, 0);
 }
 
+/** The job has no timer in the middle of a step either, which takes several turns of the event loop on a slow machine. */
+async function untilAsleep({ clock }: IndexWorld, { job }: IndexServer, entries: number): Promise<void> {
+  await until("the job sleeps", async () => {
+    await clock.advance(1000);
+    return job.progress.reading?.entries === entries && clock.pending === 0;
+  });
+}
+
 test("the job indexes new entries, and makes no call while the ledger is idle", async () => {
   const world = new IndexWorld();
   const server = world.start();
   const running = server.job.start();
   for (const entries of [1, 2]) {
     await append(server.ledger, "c");
-    await until("the job sleeps", async () => (await world.clock.advance(1000), world.clock.pending === 0));
+    await untilAsleep(world, server, entries);
     expect(server.job.progress.reading).toMatchObject({ state: "current", lag: 0, entries });
   }
   server.calls.length = 0;
@@ -37,7 +45,7 @@ test("the job makes no call while it stands back, and then catches up", async ()
   for (let second = 0; second < 4; second += 1) await world.clock.advance(1000);
   expect(server.calls).toEqual([]);
   isAwaited = false;
-  await until("the job sleeps", async () => (await world.clock.advance(1000), world.clock.pending === 0));
+  await untilAsleep(world, server, 1);
   expect(await indexedEntries(server)).toBe(1);
   await running.stop();
 });

@@ -5,6 +5,7 @@
  */
 
 import { expect } from "bun:test";
+import { buildBatch } from "../../src/indexes/derived/built-batch.ts";
 import { DerivedIndex } from "../../src/indexes/derived/derived-index.ts";
 import type { LedgerEntry } from "../../src/indexes/derived/entry-reader.ts";
 import { IndexJob, type StepOutcome } from "../../src/indexes/derived/index-job.ts";
@@ -33,6 +34,10 @@ export const never: AbortSignal = new AbortController().signal;
 export const everything: readonly ContextPart[] = [{ id: "", isPrefix: true }];
 
 export interface ServerOptions {
+  /** Takes a second engine. */
+  readonly background?: (engine: IndexEngine) => Pick<IndexEngine, "build" | "merge">;
+  /** Reads and builds batches in one call, and awaits this before it hands one in. */
+  readonly afterBuiltBatch?: () => Promise<void>;
   readonly standsBack?: () => boolean;
   readonly definition?: Partial<IndexDefinition>;
   /** Set for a server on a shared database. */
@@ -108,6 +113,7 @@ export class IndexServer {
     const { store, clock, random } = world;
     const indexStore = this.#watched(world.indexStore);
     const put = (message: string): void => void this.logged.push(message);
+    const { afterBuiltBatch } = options;
     this.#world = world;
     this.ledger = ledgerWorld({ store, clock }).ledger;
     this.engine = createEngine((name, rows) => indexStore.read(name, rows));
@@ -118,6 +124,11 @@ export class IndexServer {
       store: this.#watched(store),
       indexStore,
       engine: this.engine,
+      background: options.background?.(createEngine((name, rows) => indexStore.read(name, rows))),
+      buildingReader: afterBuiltBatch && {
+        builtBatch: (manifest, limits) =>
+          buildBatch(this.derived.parts, this.engine, manifest, limits).finally(afterBuiltBatch),
+      },
       others: options.others,
       hasRemovals: options.hasRemovals ?? false,
       clock,

@@ -91,6 +91,7 @@ class Trial {
       definition: { generation: this.#generation },
       hasRemovals: this.#kind === "replica",
       builder: { batchEntriesMax: 2 },
+      ...(others === undefined && this.#generation % 2 === 0 && { afterBuiltBatch: async () => {} }),
     };
     const first = this.#world.start(options);
     return [first, others === undefined ? first : this.#world.start(options)];

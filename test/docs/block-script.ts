@@ -36,6 +36,7 @@ export function lacks({ language, text, first }: CodeBlock): string | undefined 
   const needed = [
     ...(language === "js" || /^npx /m.test(text) ? ["node"] : []),
     ...(/^sh \S*check\.sh /m.test(text) ? ["go", "sha256sum"] : []),
+    ...(text.includes("--go_out") ? ["protoc-gen-go"] : []),
     ...["curl", "jq", "protoc"].filter((name) =>
       new RegExp(`(?:^|\\| |\\$\\()${name} `, "m").test(first + text),
     ),
@@ -91,7 +92,8 @@ endlessly() { "$@"; }
 curl() { command curl --silent --show-error --fail-with-body "$@"; }
 printed() {
   until grep -qE "$1" "$2"; do
-    if ! kill -0 $! 2> /dev/null; then cat "$2"; exit 1; fi
+    # The program may have printed and ended since that look.
+    if ! kill -0 $! 2> /dev/null && ! grep -qE "$1" "$2"; then cat "$2"; exit 1; fi
     sleep 0.05
   done
 }`;

@@ -9,7 +9,7 @@ import { until, within } from "../support/until.ts";
 import type { CodeBlock } from "./code-blocks.ts";
 import { commandOf, needsStoppedServer, scriptOf, startsServer } from "./block-script.ts";
 
-const blockTimeoutMs = 60_000;
+const blockTimeoutMs = 240_000;
 
 /** Where a reader tries the examples of one page: a folder with the package installed, and a server. */
 export interface PageFolder extends AsyncDisposable {

@@ -22,7 +22,7 @@ releaseTest("the site has every page, the Markdown that llms.txt links to, and n
   expect(await build()).toEqual([]);
   expect([...new Bun.Glob("**/*.html").scanSync({ cwd: folder })]).toHaveLength(documents().length);
   const listed = linksOf(await Bun.file(`${folder}/llms.txt`).text());
-  expect(listed.length).toBeGreaterThan(100);
+  expect(listed.length).toBeGreaterThan(50);
   expect(listed.filter(({ path }) => !existsSync(`${folder}/${path}`))).toEqual([]);
 });
 

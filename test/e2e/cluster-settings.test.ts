@@ -1,5 +1,6 @@
 /** The settings of a cluster, and readiness before it was heard from, with real processes. */
 
+import { Database } from "bun:sqlite";
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { freePort } from "../support/free-port.ts";
@@ -29,6 +30,15 @@ async function ready(server: ServerProcess): Promise<[status: number, line: stri
 async function names(server: ServerProcess): Promise<string[]> {
   const { stdout } = await runExecutable(["members"], { env: { CONVERGE_LEDGER_URL: server.url } });
   return stdout.split("\n").flatMap((line) => line.split("\t")[0] || []);
+}
+
+/** A node may be ready before its roster is on disk. */
+async function killWithRosterOfTwo(server: ServerProcess): Promise<void> {
+  await until("its roster is stored", () => {
+    using db = new Database(`${server.data}/ledger.db`, { readonly: true });
+    return db.query("SELECT 1 FROM roster").values().length === 2;
+  });
+  await server.kill();
 }
 
 const unheard = "[-]members has not heard from its cluster since it was started; ";
@@ -84,7 +94,7 @@ describe("a node of a cluster", () => {
     expect((await ready(again))[0]).toBe(200);
 
     await again.kill();
-    await b.kill();
+    await killWithRosterOfTwo(b);
     await using alone = await startNode("b2");
     expect(await ready(alone)).toMatchObject([503, expect.stringContaining(unheard)]);
     const forget = ["members", "forget", "a2"];
@@ -96,7 +106,7 @@ describe("a node of a cluster", () => {
     await using a = await startNode("a3");
     await using b = await startNode("b3", "--join", gossipOf(a));
     await until("they have met", async () => (await ready(b))[0] === 200);
-    await b.kill();
+    await killWithRosterOfTwo(b);
     await using silent = await startServerProcess({ data: `${folder.path}/b3` });
     expect(await ready(silent)).toMatchObject([503, expect.stringContaining("does not gossip")]);
   });

@@ -1,4 +1,4 @@
-/** A small cluster of executables, run with the command line as docs/operations/running-a-cluster.md says. */
+/** A small cluster of executables, run with the command line as docs/operations/cluster.md says. */
 
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { copyFile } from "node:fs/promises";
@@ -129,7 +129,7 @@ describe("a cluster", () => {
     const told = (what: string, name: string) =>
       until(`${name} has ${what}`, () => watch.stdout().includes(`${what}\t${name}\t`));
     try {
-      await until("the members are told", () => watch.stdout().split("\n").length === 4);
+      await until("the members are told", () => watch.stdout().split("\n").length >= 4);
       expect(await at(b, "leave")).toBe("left\n");
       await told("left", "b");
       expect((await refusedAt(b, "members")).stderr).toContain("this node has left its cluster");

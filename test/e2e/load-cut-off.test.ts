@@ -171,9 +171,12 @@ async function appendOne(server: ServerProcess): Promise<boolean> {
 async function totalsOf(server: ServerProcess): Promise<{ contexts: string[]; entries: number }> {
   const listed = await answerOf(fetchClient(server.url), "converge.ledger.v1.LedgerService/ListContexts", {});
   const contexts = listed["contexts"] as { contextId: string; latestSequence: string }[];
-  const metrics = await (await fetch(`${server.url}/metrics`)).text();
-  const entriesNow = Number(/^converge_ledger_entries (\d+)$/m.exec(metrics)?.[1]);
-  return { contexts: contexts.map((context) => context.contextId), entries: entriesNow };
+  // A scrape leaves the totals out if the store takes a second.
+  const entriesNow = await until("the metrics have the totals", async () => {
+    const metrics = await (await fetch(`${server.url}/metrics`)).text();
+    return /^converge_ledger_entries (\d+)$/m.exec(metrics)?.[1];
+  });
+  return { contexts: contexts.map((context) => context.contextId), entries: Number(entriesNow) };
 }
 
 /** Counts the rows of entries in the file, also of those that no client can see. */

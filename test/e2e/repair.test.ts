@@ -72,7 +72,7 @@ test("a block that is damaged on one node is mended by the others, and nothing i
     return (members as Json[]).length === names.length;
   });
   const batch = Array.from({ length: count }, (_, index) => ({
-    ...{ key: "facts", payload: btoa(payloadOf(index + 1)) },
+    ...{ key: "facts", payload: btoa(payloadOf(index + 1)), idempotencyKey: `${index}` },
   }));
   await until("a batch is taken", async () =>
     ask("a", "converge.ledger.v1.LedgerService/AppendBatch", { contextId, entries: batch }),

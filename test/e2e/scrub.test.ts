@@ -78,6 +78,8 @@ test("a byte that is flipped in the file is found by the scrub, and only its ent
   flip();
   {
     await using server = await startServerProcess({ data, flags: ["--scrub-rate", "100000"] });
+    // Before the marks are loaded, the integrity is ok too.
+    await untilWalked(server);
     await until("the scrub has seen that it is back", async () =>
       (await readyz(server)).includes("[+]integrity ok\n"),
     );
@@ -107,12 +109,16 @@ async function tellsOfDamage(server: ServerProcess): Promise<void> {
   expect(await verbose.json()).toMatchObject({ ready: true, degraded: true });
   const metrics = await scrape(server.url);
   expect(metrics.value("converge_ledger_scrub_damaged")).toBe(1);
+  await untilWalked(server);
+  expect((await scrape(server.url)).value("converge_ledger_scrub_entries_total")).toBeGreaterThanOrEqual(
+    3 * count,
+  );
+}
+
+async function untilWalked(server: ServerProcess): Promise<void> {
   await until(
     "a whole walk was counted",
     async () => (await scrape(server.url)).value("converge_ledger_scrub_passes_total") > 0,
-  );
-  expect((await scrape(server.url)).value("converge_ledger_scrub_entries_total")).toBeGreaterThanOrEqual(
-    3 * count,
   );
 }
 

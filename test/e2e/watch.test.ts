@@ -14,7 +14,7 @@ import { type ServerProcess, startServerProcess } from "../support/server-proces
 import { testEachClient } from "../support/test-each-client.ts";
 import { patienceMs, until, within } from "../support/until.ts";
 
-setDefaultTimeout(4 * patienceMs);
+setDefaultTimeout(10 * patienceMs);
 
 const service = "converge.context.v1.ContextService";
 const contextId = "c";

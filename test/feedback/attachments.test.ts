@@ -11,7 +11,7 @@ import { startWithTokens } from "../console/signed-in.ts";
 import { cli, type Ran, store, traceContext, turnOf } from "../conversations/erasing.ts";
 import { patienceMs } from "../support/until.ts";
 
-setDefaultTimeout(patienceMs);
+setDefaultTimeout(4 * patienceMs);
 const server = await startWithTokens();
 afterAll(() => server[Symbol.asyncDispose]());
 const { url, admin } = server;

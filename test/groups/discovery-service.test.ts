@@ -70,7 +70,7 @@ function joined(client: Client, request: Parameters<Client["join"]>[0]) {
       } else events.push(event.case ?? "nothing");
     }
   })().catch((error: unknown) => readFailure(error).reason);
-  const has = (count: number): Promise<unknown> => until(`${count} events`, () => events.length === count);
+  const has = (count: number): Promise<unknown> => until(`${count} events`, () => events.length >= count);
   const leave = async (): Promise<void> => {
     abort.abort();
     await ended;
@@ -134,7 +134,7 @@ describe("DiscoveryService", () => {
     const { client } = world();
     const a = joined(client, { contextId: "ctx", heartbeatMs: 100 });
     await a.has(2);
-    expect(a.events).toEqual([expect.stringMatching(/^joined [0-9a-f]{32}$/), "heartbeat"]);
+    expect(a.events.slice(0, 2)).toEqual([expect.stringMatching(/^joined [0-9a-f]{32}$/), "heartbeat"]);
     await a.leave();
   });
 

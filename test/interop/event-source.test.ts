@@ -149,7 +149,7 @@ test.skipIf(!hasCurl).each(["--http1.1", "--http2-prior-knowledge"])(
     const decoder = new TextDecoder();
     for await (const bytes of child.stdout) {
       text += decoder.decode(bytes, { stream: true });
-      if (text.includes("heartbeat")) break;
+      if (/caught up.*heartbeat/s.test(text)) break;
     }
     child.kill();
     const end = text.indexOf("\r\n\r\n");

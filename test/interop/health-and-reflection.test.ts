@@ -77,7 +77,7 @@ test("/healthz, /readyz and /readyz?verbose tell the process, its parts, and the
   expect(await read("/healthz")).toEqual([200, "ok\n"]);
   expect(await read("/readyz")).toEqual([
     200,
-    "[+]storage ok\n[+]watch ok\n[+]log ok\n[+]scrub ok\n[+]search-index ok\n[+]embedding-index ok\n[+]catalog ok\n[+]erasure ok\n[+]grpc ok\n[+]http ok\n[+]appends ok\n[+]integrity ok\n",
+    "[+]storage ok\n[+]watch ok\n[+]log ok\n[+]scrub ok\n[+]search-index ok\n[+]embedding-index ok\n[+]catalog ok\n[+]erasure ok\n[+]pointers ok\n[+]grpc ok\n[+]http ok\n[+]appends ok\n[+]integrity ok\n",
   ]);
   const verbose = (await (await fetch(`${server.url}/readyz?verbose`)).json()) as Json;
   expect(verbose).toMatchObject({ ready: true, tree: { name: "ledger", status: "running" } });

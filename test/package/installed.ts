@@ -24,7 +24,7 @@ export async function copyProject(folder: string): Promise<void> {
   const paths = listed.trim().split("\n");
   const present = paths.filter((path) => existsSync(`${projectRoot}/${path}`));
   await Promise.all(present.map((path) => cp(`${projectRoot}/${path}`, `${folder}/${path}`)));
-  // Copies have new times, in any order. test/project/check.test.ts shows that building the core again gives the same.
+  // Copies have new times, in any order. `npm run check` shows that building the core again gives the same.
   const later = new Date(Date.now() + 1000);
   for (const { output } of wasmModules) await utimes(`${folder}/${output}`, later, later);
   symlinkSync(`${projectRoot}/node_modules`, `${folder}/node_modules`);

@@ -17,7 +17,8 @@ function skipAtEachLook(stepMs: number): Disposable & { skipped(looks: number): 
   spies.use(spyOn(performance, "now")).mockImplementation(() => now() + looks * stepMs);
   spies.use(spyOn(PrimaryFinder.prototype, "look")).mockImplementation(function (this: PrimaryFinder) {
     looks += 1;
-    return look.call(this);
+    // A look gives up on a slow answer, and two such looks would skip past the deadline.
+    return until("the primary has answered", () => look.call(this));
   });
   return {
     async skipped(wanted) {

@@ -1,4 +1,5 @@
 import { setDefaultTimeout, test } from "bun:test";
+import { expectChatsFound } from "../search/finding-chats.ts";
 import { expectOverview, expectOverviewOfTenant } from "../search/overview/overview-checks.ts";
 import {
   expectCurrentVersions,
@@ -17,6 +18,13 @@ setDefaultTimeout(2 * patienceMs);
 const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 
 describePostgres("servers on one database", (database) => {
+  test("find chats by what was said before instructions, and by amounts, addresses and notes", async () => {
+    using folder = temporaryDirectory();
+    const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
+    await using server = await startInProcessServer(workerUrl, store);
+    await expectChatsFound(server.url);
+  });
+
   test("find at once what another has appended, and nothing that it has erased", async () => {
     using folder = temporaryDirectory();
     const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };

@@ -140,7 +140,10 @@ describePostgres("servers of one database", (database) => {
       await a.client.append("w/1", "k", payload);
       expect(await heard).toEqual([payload, payload]);
     }
-    const { watchers, servers } = await a.client.groups.members("w/1");
+    const { watchers, servers } = await until("both have answered within their second", async () => {
+      const view = await a.client.groups.members("w/1");
+      return view.watchers.every(({ error }) => !error) && view;
+    });
     expect(servers.map(({ rpcAddress }) => rpcAddress)).toEqual([a.grpc, b.grpc]);
     expect(watchers).toMatchObject([{ nodeId: servers[1]?.nodeId, watchers: 2 }]);
     await Promise.all([one.return(undefined as never), many.return(undefined as never)]);
@@ -210,8 +213,8 @@ describePostgres("servers of one database", (database) => {
     await until("it is ready", async () => (await fetch(`${a.url}/readyz`)).ok);
   });
 
-  test("have the metrics that docs/operations/postgres.md lists", async () => {
-    const page = await Bun.file(new URL("../../docs/operations/postgres.md", import.meta.url)).text();
+  test("have the metrics that docs/reference/metrics.md lists", async () => {
+    const page = await Bun.file(new URL("../../docs/reference/metrics.md", import.meta.url)).text();
     const names = (from: string): Set<string> => new Set(from.match(/converge_ledger_postgres_\w+/g));
     expect(names(await text(a, "/metrics"))).toEqual(names(page));
     await until("both are counted", async () => (await text(b, "/metrics")).includes("postgres_servers 2\n"));

@@ -13,13 +13,13 @@ import { patienceMs, until } from "../support/until.ts";
 /** A takeover takes several seconds on an idle machine, and jobs back off after a failure. */
 export const takeoverPatienceMs: number = 4 * patienceMs;
 
-/** Waits until so many servers each share so many jobs. */
+/** Waits until so many servers each share at least so many jobs. */
 export async function untilShared(
   database: PostgresServer,
   url: string,
   { servers, jobs }: { readonly servers: number; readonly jobs: number },
 ): Promise<void> {
-  const sharersSql = `SELECT id FROM ledger.process WHERE cardinality(string_to_array(jobs, ' ')) = ${jobs}`;
+  const sharersSql = `SELECT id FROM ledger.process WHERE cardinality(string_to_array(jobs, ' ')) >= ${jobs}`;
   const areAllThere = async (): Promise<boolean> => (await database.sql(sharersSql, url)).length === servers;
   await until(`${servers} servers share ${jobs} jobs`, areAllThere, takeoverPatienceMs);
 }

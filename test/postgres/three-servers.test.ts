@@ -122,7 +122,7 @@ describe.skipIf(lacksPostgres)("three servers (needs postgresql)", () => {
       await using killed = await startAlone({ flags: retaining });
       await using second = await startAlone({ flags: retaining });
       await using third = await startAlone({ flags: retaining });
-      await untilShared(hosts.primary, url, { servers: 3, jobs: 3 });
+      await untilShared(hosts.primary, url, { servers: 3, jobs: 4 });
       const clients = new Clients([killed, second, third]);
 
       await clients.talk(0);

@@ -98,6 +98,9 @@ test.each([
   ],
   ["google-gla:gemini-2.5-pro", "", "gemini-2.5-pro", "google"],
   ["deepseek-chat", "openai", "deepseek-chat", "deepseek"],
+  ["gpt-4.1", "api.openai.com", "gpt-4.1", "openai"],
+  ["gpt-4.1", "127.0.0.1:8080", "gpt-4.1", "openai"],
+  ["openai/gpt-oss-120b", "api.groq.com", "openai/gpt-oss-120b", "groq"],
   ["deepseek/deepseek-r1", "openrouter", "deepseek/deepseek-r1", "openrouter"],
   ["openrouter/deepseek/deepseek-r1", "", "deepseek/deepseek-r1", "openrouter"],
   ["openai/gpt-oss-120b", "groq.chat", "openai/gpt-oss-120b", "groq"],
@@ -114,6 +117,8 @@ test.each([
   ["deepseek-r1", { name: "ollama" }],
   ["deepseek-r1", { name: "openai", address: "http://localhost:11434/v1/" }],
   ["deepseek-r1", { name: "vllm" }],
+  ["deepseek-r1", { name: "localhost:11434" }],
+  ["deepseek-r1", { name: "ollama", caller: "ollama" }],
   ["deepseek-r1:7b", {}],
   ["deepseek-r1-distill-qwen-7b", {}],
   ["ollama_chat/deepseek-r1", {}],
@@ -122,6 +127,12 @@ test.each([
   ["", {}],
 ])("%p with %j has no price", (model, hints) => {
   expect(pricer.costOf(callOf(model, { input: 9, output: 9, provider: providerOf(hints) }))).toBeUndefined();
+});
+
+test("a program that reports its own name names no provider", () => {
+  expect(providerOf({ name: "shop", caller: "shop" })).toBeUndefined();
+  expect(providerOf({ name: "vllm", caller: "shop" })).toBe("vllm");
+  expect(providerOf({ name: "openrouter", caller: "openrouter" })).toBe("openrouter");
 });
 
 test("a sum tells free, estimated and unknown calls apart", () => {

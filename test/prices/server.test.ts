@@ -5,6 +5,7 @@ import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { pricesContextId } from "../../src/core/own-contexts.ts";
 import { builtInDate as listDate } from "../../src/readers/prices/list/built-in-version.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { memoryIo } from "../support/memory-io.ts";
@@ -15,7 +16,7 @@ const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 const server = await startInProcessServer(workerUrl, { auth: "always" });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
-const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const token = await firstToken(server);
 const client = createLedgerClient({ url, token });
 const usage = { prompt_tokens: 1_000_000, completion_tokens: 100_000 };
 

@@ -1,15 +1,13 @@
 import { expect, test } from "bun:test";
 import { docsFolder, readReport } from "../../scripts/bench/report/files.ts";
 import { renderChart } from "../../scripts/bench/report/page/chart.ts";
-import { renderEntriesPage } from "../../scripts/bench/report/page/entries-page.ts";
 import { headlines } from "../../scripts/bench/report/page/headlines.ts";
 import { renderPage } from "../../scripts/bench/report/page/page.ts";
 
 const report = await readReport();
 
-test("the pages of the benchmarks and their chart are what `npm run bench -- --render` writes", async () => {
+test("the page of the benchmarks and its chart are what `npm run bench -- --render` writes", async () => {
   expect(await Bun.file(`${docsFolder}/benchmarks.md`).text()).toBe(renderPage(report));
-  expect(await Bun.file(`${docsFolder}/benchmarks-entries.md`).text()).toBe(renderEntriesPage(report));
   expect(await Bun.file(`${docsFolder}/images/benchmarks.svg`).text()).toBe(renderChart(report));
 });
 

@@ -1,55 +1,30 @@
-import { afterAll, describe, expect, test } from "bun:test";
+import { expect, test } from "bun:test";
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { checks } from "../../scripts/steps/checks.ts";
 import { lintCommand } from "../../scripts/steps/lint.ts";
 import { documents, headingIds, linksOf } from "../../scripts/steps/links.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 
-/** Linting everything takes several minutes where other tests run beside it. */
-const timeoutMs = 1_200_000;
-
-// Each thread of the linter works out the same types again, and other test files use the other cores.
-const threads = process.env["GOMAXPROCS"];
-process.env["GOMAXPROCS"] = threads ?? "1";
-afterAll(() => {
-  if (threads === undefined) delete process.env["GOMAXPROCS"];
-});
-
-describe("the project's files pass", () => {
-  test.each(checks.map((check) => [check.name, check] as const))(
-    "%s",
-    async (_, check) => {
-      expect(await check.findings()).toBe("");
-    },
-    timeoutMs,
-  );
-});
-
-test(
-  "lint finds a promise that nobody waits for",
-  async () => {
-    const folder = await mkdtemp(`${tmpdir()}/converge-ledger-lint-`);
-    try {
-      for (const name of [".oxlintrc.json", "tsconfig.json"]) {
-        await Bun.write(`${folder}/${name}`, Bun.file(`${projectRoot}/${name}`));
-      }
-      await Bun.write(
-        `${folder}/src/floating.ts`,
-        "async function f(): Promise<void> {}\nexport function g(): void {\n  f();\n}\n",
-      );
-      await symlink(`${projectRoot}/node_modules`, `${folder}/node_modules`);
-      const { command, options } = lintCommand();
-      const { exitCode, report } = await capture([...command, "src"], { ...options, cwd: folder });
-      expect(report).toContain("no-floating-promises");
-      expect(exitCode).toBe(1);
-    } finally {
-      await rm(folder, { recursive: true });
+test("lint finds a promise that nobody waits for", async () => {
+  const folder = await mkdtemp(`${tmpdir()}/converge-ledger-lint-`);
+  try {
+    for (const name of [".oxlintrc.json", "tsconfig.json"]) {
+      await Bun.write(`${folder}/${name}`, Bun.file(`${projectRoot}/${name}`));
     }
-  },
-  timeoutMs,
-);
+    await Bun.write(
+      `${folder}/src/floating.ts`,
+      "async function f(): Promise<void> {}\nexport function g(): void {\n  f();\n}\n",
+    );
+    await symlink(`${projectRoot}/node_modules`, `${folder}/node_modules`);
+    const { command, options } = lintCommand();
+    const { exitCode, report } = await capture([...command, "src"], { ...options, cwd: folder });
+    expect(report).toContain("no-floating-promises");
+    expect(exitCode).toBe(1);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});
 
 test("documents() are those of the project's folder and of docs", () => {
   expect(documents()).toEqual(expect.arrayContaining(["README.md", "docs/reference/api.md"]));

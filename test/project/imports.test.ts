@@ -43,7 +43,7 @@ const packageUsers: Readonly<Record<string, string>> = {
   bun: "record/store",
   "bun:ffi": "system/*.ts",
   "bun:jsc": "system/*.ts",
-  "bun:sqlite": "{record/{copy,store},cluster,cli}",
+  "bun:sqlite": "{record/{backup/values,copy,store},cluster,cli}",
   commander: "cli",
   "csv-parse": "cli",
   "hash-wasm": "hash",

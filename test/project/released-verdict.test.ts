@@ -25,6 +25,8 @@ describe("the verdict", () => {
     ["passes alone", true, [passes], []],
     ["a listed failure", true, [passes, fails], [listed("f")]],
     ["a listed test that is skipped", true, [passes, skips], [listed("s")]],
+    ["a varying difference whose test passes", true, [passes], [{ ...listed("p"), varies: true }]],
+    ["a varying difference without a test", false, [passes], [{ ...listed("f"), varies: true }]],
     ["an unlisted failure", false, [passes, fails], []],
     [
       "a failure that is listed for another file",

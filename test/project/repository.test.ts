@@ -23,8 +23,8 @@ const manifests: Readonly<Record<string, RegExp>> = {
   "docker-compose": /^(.*\/)compose\.yaml$/,
 };
 
-/** The versions that made the recordings, and a Compose file with no image but the ledger's own. */
-const notUpdated = /^\/(?:scripts\/trace-recorders\/|deploy\/compose\.yaml$)/;
+/** The versions that made the recordings, the last driver for Debian's Firefox, and a Compose file with only the ledger's image. */
+const notUpdated = /^\/(?:scripts\/trace-recorders\/|test\/console\/firefox-driver\/|deploy\/compose\.yaml$)/;
 
 test("Dependabot has exactly the folders with a maintained manifest", async () => {
   const settings = await Bun.file(`${projectRoot}/.github/dependabot.yml`).text();

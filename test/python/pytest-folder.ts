@@ -6,7 +6,7 @@ import { pythonFolder } from "../../scripts/steps/python-project.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { sizedLimitMs } from "../support/sized.ts";
 
-const timeoutMs = sizedLimitMs(900_000);
+const timeoutMs = sizedLimitMs(1_800_000);
 const causeLinesMax = 8;
 const causeLengthMax = 800;
 const seed = process.env["CONVERGE_LEDGER_TEST_SEED"];

@@ -26,7 +26,8 @@ async function countedFacts(id: string): Promise<object> {
   const countOf = (value: string): number =>
     groups.reduce((total, { group, count }) => total + (Object.values(group).includes(value) ? count : 0), 0);
   return {
-    turns: countOf("user"),
+    // Work without a question is one turn.
+    turns: countOf("user") || 1,
     toolCalls: countOf("tool"),
     failures: countOf("error"),
     inputTokens: sums["step.input_tokens"] ?? 0,

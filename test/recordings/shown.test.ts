@@ -24,10 +24,10 @@ function nameOf({ role, contextId, sequence, timeNs }: LinkNode): string {
   return `${role} ${contextId}@${sequence} at ${timeNs}`;
 }
 
-/** Providers date their answers in whole seconds. */
+/** Providers date their answers in whole seconds, and spans in JavaScript start at whole milliseconds. */
 function isLater(cause: LinkNode, { timeNs }: LinkNode): boolean {
-  const secondNs = 1_000_000_000n;
-  return cause.timeNs >= timeNs + (timeNs % secondNs === 0n ? secondNs : 1n);
+  const precisionNs = [1_000_000_000n, 1_000_000n].find((unitNs) => timeNs % unitNs === 0n) ?? 1n;
+  return cause.timeNs >= timeNs + precisionNs;
 }
 
 /** Returns the nodes with their direct and indirect causes. */
@@ -51,9 +51,13 @@ describe.each(recordingFiles())("$scenario $name", (recording) => {
     const { messages, toolCalls, failures, inputTokens } = await transcriptOf(id, sample);
     const steps = stepsOf((await readConversation(portOf(sample), id)) ?? { source: "plain", messages: [] });
     const parts = messages.flatMap((message) => message.parts);
+    const calls = parts.filter(({ kind }) => kind === "call");
+    const loneResults = parts.filter(
+      ({ kind, callId }) => kind === "result" && !calls.some((call) => call.callId === callId),
+    );
     const summary = { toolCalls, failures, inputTokens };
     expect({
-      toolCalls: parts.filter(({ kind }) => kind === "call").length,
+      toolCalls: calls.length + loneResults.length,
       failures: parts.filter(({ failed }) => failed).length,
       inputTokens: messages.reduce((sum, message) => sum + message.inputTokens, 0),
     }).toEqual(summary);

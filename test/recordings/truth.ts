@@ -21,7 +21,7 @@ export interface Truth {
   readonly toolCalls: readonly { readonly name: string; readonly status: string }[];
   /** The crashes that no failed call explains. */
   readonly failedRuns: number;
-  /** The facts that the entries do not have, each with a sentence for the manual. They are not compared. */
+  /** The facts that the entries do not have, each with the reason. They are not compared. */
   readonly untold?: Readonly<Partial<Record<keyof Facts, string>>>;
 }
 
@@ -33,6 +33,8 @@ export interface TrueModelCall {
   readonly cacheWritten?: number | undefined;
   readonly reasoning?: number | undefined;
   readonly failed?: boolean;
+  /** The model that was asked, if the application knows it by another name. */
+  readonly model?: string;
   /** Says why the entries have no trace of this call, which is then not expected. */
   readonly untold?: string;
 }
@@ -101,7 +103,7 @@ function runOf(conversation: Conversation, truth: Truth): Run {
 
 function factsOf({ user, turns, toolCalls, failedRuns, ...run }: Run): Facts {
   const calls = run.modelCalls.filter(({ untold }) => untold === undefined);
-  const sum = (name: Exclude<keyof TrueModelCall, "failed" | "untold">): number =>
+  const sum = (name: Exclude<keyof TrueModelCall, "failed" | "model" | "untold">): number =>
     calls.reduce((total, call) => total + (call[name] ?? 0), 0);
   return {
     user,

@@ -6,8 +6,10 @@ import { readConversation } from "../../src/readers/read-conversation.ts";
 import { portOf } from "../conversations/contexts-port.ts";
 import { conversationIn } from "../conversations/written-traces.ts";
 import { everyRecordingFile, loadRecording, type RecordingName } from "./recordings.ts";
+import { gatewayTracesOf } from "./variations/gateways.ts";
 import { type Reading, readingOf } from "./variations/reading.ts";
 import type { Contexts } from "./variations/records.ts";
+import { type Sums, sumsOf } from "./variations/sums.ts";
 import { variations } from "./variations/variations.ts";
 
 interface TracedChat {
@@ -59,4 +61,22 @@ test.each([...variations])("$name changes no reading", async (variation) => {
   }
   expect(read).toEqual(expected);
   expect(changed.size).toBeGreaterThanOrEqual(changesMin);
+});
+
+test("a gateway's own trace of each call changes no sum", async () => {
+  const changed = new Set<string>();
+  const read: Record<string, Sums> = {};
+  const expected: Record<string, Sums> = {};
+  for (const { recording, original } of chats) {
+    const traces = gatewayTracesOf(original);
+    if (traces.size === 0) continue;
+    changed.add(recording);
+    const added = await Promise.all(traces.keys().map((id) => conversationIn(traces, id)));
+    const [before, after] = [await sumsOf([original]), await sumsOf([original, ...added])];
+    if (Bun.deepEquals(before, after)) continue;
+    read[`${recording} ${original.id}`] = after;
+    expected[`${recording} ${original.id}`] = before;
+  }
+  expect(read).toEqual(expected);
+  expect(changed.size).toBeGreaterThanOrEqual(100);
 });

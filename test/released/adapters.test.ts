@@ -58,9 +58,8 @@ for (const version of versionsOfTier(versionsSince("0.2.0"))) {
       const asked = conversations.filter(({ turns }) => turns > 0).map(({ source }) => source);
       const later = version === "0.2.0" ? [] : ["adk", "openai-agents", "plain", "pydantic-ai"];
       const hooked = Bun.semver.order(version, "0.4.0") < 0 ? [] : ["codex", "gemini"];
-      const newest = Bun.semver.order(version, "0.6.0") < 0 ? [] : ["ai-sdk", "otel"];
       expect(new Set<string>(asked)).toEqual(
-        new Set(["claude", "langgraph", ...later, ...hooked, ...newest]),
+        new Set(["ai-sdk", "claude", "langgraph", "otel", ...later, ...hooked]),
       );
     });
 

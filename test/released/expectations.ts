@@ -14,7 +14,7 @@ import { until } from "../support/until.ts";
 export async function expectAnswers(server: Target, exchanges: readonly Exchange[]): Promise<void> {
   for (const { call, answer: recorded } of exchanges) {
     const isScan = call.path.endsWith("/ScanEntries");
-    const answer = isScan ? withoutHeartbeats(recorded) : recorded;
+    const answer = isScan ? withoutHeartbeats(recorded) : withoutNarrowedNumbers(call, recorded);
     const given = isScan ? await undelayedScan(server, call, answer) : await completeAnswer(server, call);
     const asked = JSON.stringify(call).slice(0, 300);
     expect(given, asked).toMatchObject(answer);
@@ -45,6 +45,16 @@ async function undelayedScan(server: Target, call: Call, recorded: Answer): Prom
 function withoutHeartbeats(answer: Answer): Answer {
   if (!Array.isArray(answer.body)) return answer;
   return { ...answer, body: answer.body.filter((message) => !Bun.deepEquals(message, {})) };
+}
+
+/** Up to 0.7.0, a row in a list by label had the numbers of the whole chat. */
+function withoutNarrowedNumbers({ path }: Call, answer: Answer): Answer {
+  if (!/^\/v1\/conversations\?.*\blabel=/.test(path)) return answer;
+  const narrowed = ["turns", "inputTokens", "outputTokens", "spend", "started", "ended", "durationMs"];
+  const text = JSON.stringify(answer, (name, value: unknown) =>
+    narrowed.includes(name) ? undefined : value,
+  );
+  return JSON.parse(text) as Answer;
 }
 
 function listsIn(body: unknown): string[] {

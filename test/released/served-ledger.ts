@@ -11,6 +11,7 @@ import { issueForTenant } from "../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../scripts/record-release/indexes.ts";
 import { type LedgerAnswers, type Topic, topics } from "../../scripts/record-release/recording.ts";
 import { stop } from "../../scripts/record-release/release.ts";
+import { firstSharingRelease } from "../../scripts/record-release/shared-values.ts";
 import { decodeManifest } from "../../src/indexes/derived/manifest.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { type MockEndpoint, startMockEndpoint } from "../search/meaning/mock-endpoint.ts";
@@ -31,6 +32,7 @@ const firstWith: Partial<Record<Topic, string>> = {
   "labelled chats": "0.6.0",
   "a long load": "0.7.0",
   "a brought token": "0.7.0",
+  "shared values": firstSharingRelease,
 };
 
 /** A restored ledger signs under new names, and has a commit order of its own. */

@@ -34,9 +34,19 @@ async function outcomesOf(
   return outcomes;
 }
 
-/** Expects that each append of an AppendMany meets scopes, totals and retries by itself, on the direct and the general path. */
+/** Sorts the outcomes at some places among themselves. */
+function sortedAt(outcomes: readonly unknown[], places: readonly number[]): unknown[] {
+  const sorted = places.map((at) => outcomes[at]).toSorted((a, b) => String(a).localeCompare(String(b)));
+  return outcomes.map((outcome, at) => sorted[places.indexOf(at)] ?? outcome);
+}
+
+/**
+ * Expects that each append of an AppendMany meets scopes, totals and retries by itself, on the direct and the general path. Several
+ * servers also repeat each append by itself, so only one server alone keeps their order.
+ */
 export async function expectSeparateAppends(first: InProcessServer, second: InProcessServer): Promise<void> {
   const admin = createLedgerClient({ url: first.url });
+  const inOrder = first === second ? (outcomes: unknown[]): unknown[] => outcomes : sortedAt;
   const paths = {
     direct: ({ url }: InProcessServer) => createConnectTransport({ baseUrl: url, useBinaryFormat: true }),
     general: ({ url }: InProcessServer) => createGrpcWebTransport({ baseUrl: url }),
@@ -53,14 +63,17 @@ export async function expectSeparateAppends(first: InProcessServer, second: InPr
       "CONTEXT_ID_RESERVED",
       stored[2],
     ];
-    expect(await outcomesOf(transportTo(first), token, mixed)).toEqual(refusals([1, 2, 1]));
-    expect(await outcomesOf(transportTo(second), token, mixed)).toEqual(refusals(few.map(() => "duplicate")));
+    const outcomesAt = async (server: InProcessServer): Promise<unknown[]> =>
+      inOrder(await outcomesOf(transportTo(server), token, mixed), [1, 2, 3]);
+    expect(await outcomesAt(first)).toEqual(refusals([1, 2, 1]));
+    expect(await outcomesAt(second)).toEqual(refusals(few.map(() => "duplicate")));
     expect((await admin.last(`${path}/free`))[0]?.metadata["converge-ledger/by"]).toStartWith("agent ");
 
     const spread = Array.from({ length: 48 }, (_, at) => [`${path}/${at % 8}`, `${at}`] as const);
-    expect(await outcomesOf(transportTo(second), token, spread)).toEqual(
-      spread.map((_, at) => Math.floor(at / 8) + 1),
-    );
+    const sequences = await outcomesOf(transportTo(second), token, spread);
+    const byContext = Object.values(Object.groupBy(sequences, (_, at) => at % 8));
+    const ordered = byContext.map((own = []) => inOrder(own, [...own.keys()]));
+    expect(ordered).toEqual(Array.from({ length: 8 }, () => [1, 2, 3, 4, 5, 6]));
 
     const limited = await admin.access.issue("agent", scopes, { limits: "entries=3" });
     const five = Array.from({ length: 5 }, (_, at) => [`${path}/limited/${at}`, ""] as const);

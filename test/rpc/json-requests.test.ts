@@ -190,10 +190,26 @@ test("names that a message does not have are ignored, and the answer's header te
     path: "/converge.ledger.v1.LedgerService/AppendStream",
     method: "POST",
     headers: { "content-type": "application/connect+json" },
-    body: framedJson({ contextId: "newer", entries: [{ key: "k", text: "hello" }] }),
+    body: framedJson({ contextId: "newer", entries: [{ key: "k", future: "hello" }] }),
   };
   expect((await callHttp(server.httpPort, stream)).body.toString()).toContain('"appended"');
   // Once a minute for each method.
   const told = expect.stringContaining("names that the method does not have");
   expect(server.failures).toEqual([told, told]);
 });
+
+test.each(["text", "json", "data", "Content"])("a payload that is sent as %s is refused", async (name) => {
+  const contextId = `payload as ${name}`;
+  const entry = { key: "k", [name]: "hello" };
+
+  expect(await send(`${service}/Append`, { contextId, ...entry })).toContain("write payload");
+  const batch = { contextId, entries: [{ key: "k" }, entry] };
+  expect(await send("/converge.ledger.v1.LedgerService/AppendBatch", batch)).toContain("write payload");
+  expect(await send(`${service}/Get`, { contextId })).not.toContain("entries");
+});
+
+async function send(path: string, message: object): Promise<string> {
+  const headers = { "content-type": "application/json" };
+  const body = Buffer.from(JSON.stringify(message));
+  return (await callHttp(server.httpPort, { path, method: "POST", headers, body })).body.toString();
+}

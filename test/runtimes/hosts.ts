@@ -5,7 +5,6 @@ import { capture } from "../../scripts/steps/run.ts";
 import { runtimeProgram } from "../../scripts/steps/runtime-peers.ts";
 import { lines } from "../support/lines.ts";
 import { within } from "../support/until.ts";
-import { manualExample } from "./manual-example.ts";
 import type { World } from "./world.ts";
 
 export interface Host extends AsyncDisposable {
@@ -100,7 +99,20 @@ export interface NextOptions {
   readonly runtimes: readonly ("nodejs" | "edge")[];
 }
 
-/** Builds a project with the manual's route, and with the application below `/RUNTIME` for each runtime. */
+const chatModule = "../../../../chat.js";
+const nextRoute = `import { after } from "next/server";
+import { createChatStore } from "converge-ledger/ai-sdk";
+import { generate, userIdOf } from "${chatModule}";
+
+async function route(request) {
+  const { LEDGER_URL: url, LEDGER_TOKEN: token } = process.env;
+  const chats = createChatStore({ url, token, userId: await userIdOf(request), waitUntil: after });
+  return chats.handle(request, generate);
+}
+export { route as GET, route as POST, route as DELETE };
+`;
+
+/** Builds a project with a route of the chat store, and with the application below `/RUNTIME` for each runtime. */
 export async function startNext(project: Project, { bundler, runtimes }: NextOptions): Promise<Host> {
   const { folder } = project;
   for (const runtime of runtimes) {
@@ -117,7 +129,7 @@ const handle = createApplication(after);
 export { handle as GET, handle as POST, handle as DELETE };`;
     await Bun.write(`${folder}/app/${runtime}/[...path]/route.js`, route);
   }
-  await Bun.write(`${folder}/app/api/chat/[[...path]]/route.js`, await manualExample("next/server"));
+  await Bun.write(`${folder}/app/api/chat/[[...path]]/route.js`, nextRoute);
   // The packages are links that lead out of the project.
   const config = { turbopack: { root: "/" }, outputFileTracingRoot: "/", experimental: { cpus: 1 } };
   await Bun.write(`${folder}/next.config.mjs`, `export default ${JSON.stringify(config)};`);

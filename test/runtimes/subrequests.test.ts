@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import { createChatStore } from "../../src/adapters/ai-sdk/index.ts";
+import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { within } from "../support/until.ts";
 import { startCountingProxy } from "./counting-proxy.ts";
 import { openEvents } from "./event-stream.ts";
@@ -34,7 +35,13 @@ async function startAnswer() {
   const id = newId();
   const page = openEvents(host.url, questionOf(id));
   const call = await world.model.asked(id);
-  const chats = createChatStore({ url: world.ledgerUrl, userId: "user" });
+  const ledger = createLedgerClient({ url: world.ledgerUrl });
+  // After two seconds a stop stores the answer itself, without the words that only the worker has.
+  const putBatch: LedgerClient["putBatch"] = async (contextId, values) => {
+    if ([...values].some(({ key }) => key === "message")) await page.whole();
+    return await ledger.putBatch(contextId, values);
+  };
+  const chats = createChatStore({ client: { ...ledger, putBatch }, userId: "user" });
   let said = "";
   const owned = stack.move();
   return {

@@ -36,7 +36,7 @@ export default { fetch: async () => Response.json(await ledger.last("demo")) };`
     await using host = await startWorkerd(world, { source, compatibilityDate });
     const left = new AbortController();
     const first = fetch(host.url, { signal: left.signal }).catch(() => {});
-    await until("the first call has arrived", () => paths.length === 1);
+    await until("the first call has arrived", () => paths.length > 0);
     const second = json(host.url);
     await until("the health check has arrived", () => paths.some((path) => path.endsWith("/Check")));
     // The second request begins to wait for the check a moment later, and nothing shows that.

@@ -7,12 +7,14 @@
 import { decodeEntry } from "../../src/core/entry-wire.ts";
 import { compareCodePoints, type Entry } from "../../src/core/entry.ts";
 import { documentOf, type DocumentTerms, termsOf } from "./documents/terms-of.ts";
-import type {
-  Candidate,
-  EntryPlace,
-  IndexQuery,
-  IndexScope,
-  WordStatistics,
+import { entryTextOf, labelledText } from "../../src/indexes/search/documents/passages.ts";
+import {
+  type Candidate,
+  type EntryPlace,
+  type IndexQuery,
+  type IndexScope,
+  instructionWeight,
+  type WordStatistics,
 } from "../../src/indexes/search/index-port.ts";
 import type { SourceEntry } from "../../src/indexes/search/index/engine-port.ts";
 import {
@@ -24,6 +26,8 @@ import { vectorOf } from "../../src/indexes/search/vectors/vector.ts";
 
 interface Scanned extends EntryPlace, DocumentTerms {
   readonly vector: Vector | undefined;
+  /** The words outside the messages that are instructions. */
+  readonly said: readonly string[];
 }
 
 /** By the distance of a neighbour, the share of its score that an entry gets. */
@@ -53,6 +57,7 @@ export class PlainScan {
       this.#entries.push({
         ...termsOf(given === undefined ? document : { passages: [], fields: document.fields }),
         vector: given ?? vectorOf(entry),
+        said: given === undefined ? saidWords(entry) : [],
         contextId: source.contextId,
         sequence: entry.sequence,
         timeMs,
@@ -101,6 +106,14 @@ export class PlainScan {
   }
 }
 
+function saidWords(entry: Entry): readonly string[] {
+  const { passages, instructions } = entryTextOf(entry);
+  const said = passages.map((passage) =>
+    instructions.includes(passage.text) ? passage.label : labelledText(passage),
+  );
+  return termsOf({ passages: said, fields: [] }).words;
+}
+
 function statisticsOf(entries: readonly Scanned[], words: readonly string[]): WordStatistics {
   return {
     entries: entries.length,
@@ -110,11 +123,12 @@ function statisticsOf(entries: readonly Scanned[], words: readonly string[]): Wo
 }
 
 function passes(
-  { timeMs, words, fieldTerms }: Scanned,
-  { required, fromMs, throughMs }: IndexQuery,
+  { timeMs, words, said, fieldTerms }: Scanned,
+  { required, fromMs, throughMs, outsideInstructions = false }: IndexQuery,
 ): boolean {
   if (timeMs < (fromMs ?? timeMs) || timeMs > (throughMs ?? timeMs)) return false;
-  return required.every((group) => group.some((term) => words.includes(term) || fieldTerms.includes(term)));
+  const counted = outsideInstructions ? said : words;
+  return required.every((group) => group.some((term) => counted.includes(term) || fieldTerms.includes(term)));
 }
 
 function scorerOf(
@@ -125,11 +139,12 @@ function scorerOf(
 ): (entry: Scanned) => number {
   const byPlace = new Map(scope.map((entry) => [`${entry.sequence} ${entry.contextId}`, entry]));
   return (entry) => {
+    const hasNeighbours = near && words.some((word) => entry.said.includes(word));
     let sum = 0;
     for (const [i, word] of words.entries()) {
       const holders = statistics.frequencies[i] ?? 0;
       let best = bm25(entry, word, holders, statistics);
-      for (const [distance, share] of near ? shares : []) {
+      for (const [distance, share] of hasNeighbours ? shares : []) {
         const neighbour = byPlace.get(`${entry.sequence + distance} ${entry.contextId}`);
         if (neighbour !== undefined)
           best = Math.max(best, share * bm25(neighbour, word, holders, statistics));
@@ -142,11 +157,13 @@ function scorerOf(
 
 function bm25(entry: Scanned, word: string, holders: number, { entries, length }: WordStatistics): number {
   const [k1, b] = [0.9, 0.4];
-  const frequency = entry.words.filter((other) => other === word).length;
-  if (frequency === 0) return 0;
+  if (!entry.words.includes(word)) return 0;
+  const saidTimes = entry.said.filter((other) => other === word).length;
+  const [weight, frequency] = saidTimes === 0 ? [instructionWeight, 1] : [1, saidTimes];
   const rarity = Math.log(1 + (entries - holders + 0.5) / (holders + 0.5));
   return (
-    (rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * entry.length) / (length / entries)))
+    (weight * rarity * frequency * (k1 + 1)) /
+    (frequency + k1 * (1 - b + (b * entry.length) / (length / entries)))
   );
 }
 

@@ -7,7 +7,11 @@ import { CatalogJob } from "../../src/indexes/catalog/catalog-job.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { createReaderThread } from "../../src/server/reader-thread.ts";
 import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
-import { createSystemClock } from "../../src/system/system-clock.ts";
+import { newManifest } from "../../src/indexes/derived/manifest.ts";
+import { wordsDefinition } from "../../src/indexes/search/index/word-index.ts";
+import { SqliteIndexes } from "../../src/record/store/indexes/sqlite-indexes.ts";
+import type { SqliteStore } from "../../src/record/store/sqlite-store.ts";
+import { createSystemClock, systemRandom } from "../../src/system/system-clock.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { filesWith } from "../support/file-contents.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
@@ -60,17 +64,40 @@ test("the scrub and the index read on another thread, which outlasts no erasure 
     expect(filesWith(directory.path, "zanzibar")).not.toEqual([]);
 
     await client.erase("chat", "all");
-    expect(calls()).toEqual(expect.arrayContaining(["batch", "release"]));
+    expect(calls()).toEqual(expect.arrayContaining(["builtBatch", "disconnect"]));
     expect(filesWith(directory.path, "zanzibar")).toEqual([]);
 
     const said = { key: "said", payload: "again" };
     await client.appendBatch("chat-2", [said, said]);
     await reaches(server, "search_index_entries", 2);
-    (messages.mock.contexts[calls().indexOf("batch")] as Worker).terminate();
+    (messages.mock.contexts[calls().indexOf("builtBatch")] as Worker).terminate();
     await client.append("chat-3", said);
     await reaches(server, "search_index_entries", 3);
   }
   expect(existsSync(`${directory.path}/ledger.db-wal`)).toBe(false);
+});
+
+test.each(["is refused", "ends at once"])("entries are indexed although the thread %s", async (failure) => {
+  using directory = temporaryDirectory();
+  const RealWorker = Worker;
+  let starts = 0;
+  using _ = { [Symbol.dispose]: () => void (globalThis.Worker = RealWorker) };
+  globalThis.Worker = new Proxy(RealWorker, {
+    construct(target, [url, options]: [URL, WorkerOptions]) {
+      if (!String(url).includes("reader-thread-entry")) return new target(url, options);
+      starts += 1;
+      if (failure === "is refused") throw new Error("no more threads");
+      return new target(new URL("missing.ts", import.meta.url));
+    },
+  });
+  await using server = await start(directory.path);
+  const client = createLedgerClient({ url: server.url });
+  for (const entries of [1, 2]) {
+    await client.append("chat", "said", "zanzibar");
+    await reaches(server, "search_index_entries", entries);
+  }
+  expect(starts).toBeGreaterThan(0);
+  expect(server.logged.join()).toContain("the thread of the background work");
 });
 
 test("the thread checks all that a pass of the scrub does, also across the release after an erasure", async () => {
@@ -89,6 +116,49 @@ test("the thread checks all that a pass of the scrub does, also across the relea
   expect(await thread.reads.isIntact(filledContextId(0), pace)).toBe(true);
   expect(verified).toBe((contexts + 1) * entriesEach);
   expect(await thread.reads.isOrderIntact(pace)).toBe(true);
+});
+
+test("the thread reads the rows of a merge itself while it has the file open", async () => {
+  using directory = copyOfLedger();
+  const store = await openStore(directory.path);
+  const thread = createReaderThread(createSystemClock(), silentLog);
+  await using _ = { [Symbol.asyncDispose]: () => thread.detach().then(() => store.close()) };
+  const indexes = new SqliteIndexes(store as SqliteStore);
+  using read = spyOn(indexes, "read");
+  const engine = thread.engineOn((index, rows) => indexes.read(index, rows)) ?? expect.unreachable();
+  thread.attach(store);
+  const manifest = newManifest(wordsDefinition(["*"]), "", systemRandom);
+  const batch = await thread.reads.builtBatch(
+    manifest,
+    { entriesMax: 50, bytesMax: 2 ** 20, end: 50 },
+    false,
+  );
+  const { rows, ...summary } = batch?.segment ?? expect.unreachable();
+  await indexes.stage("search", 0, 1, rows);
+  const set = { index: "search", seed: manifest.seed, segments: [{ id: 1, ...summary }] };
+  expect([(await engine.merge(set, []))?.entries, read.mock.calls]).toEqual([50, []]);
+  await thread.forget();
+  expect((await engine.merge(set, []))?.entries).toBe(50);
+  expect(read).toHaveBeenCalled();
+});
+
+test("the main thread reads no entry to bring index and catalog up to date with known chats", async () => {
+  using directory = copyOfLedger();
+  await using server = await start(directory.path, { index: "chat*", scrubRate: "0" });
+  const client = createLedgerClient({ url: server.url });
+  const ids = Array.from({ length: 64 }, (_, at) => `chat/${at}`);
+  const say = (content: string): Promise<unknown> =>
+    Promise.all(ids.map((id) => client.append(id, "said", JSON.stringify({ role: "user", content }))));
+  await say("hello");
+  await reaches(server, "catalog_rows_read_total", ids.length);
+  await reaches(server, "search_index_entries", ids.length);
+
+  using reads = spyOn(SqliteReader.prototype, "read");
+  await say("again");
+  await reaches(server, "catalog_rows_read_total", 2 * ids.length);
+  await reaches(server, "search_index_entries", 2 * ids.length);
+  // Each step checks the entry at its position in the commit order.
+  expect(reads.mock.calls.length).toBeLessThan(ids.length / 2);
 });
 
 test("entry files of Workers are found when the launcher gives the sources a version", async () => {

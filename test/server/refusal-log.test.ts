@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { LedgerError } from "../../src/core/errors.ts";
 import type { Check } from "../../src/api/rpc/health-service.ts";
+import { NoRoomError } from "../../src/record/ledger/store-port.ts";
 import { RefusalLog } from "../../src/server/reports.ts";
 import { silentLog } from "../support/silent-log.ts";
 
@@ -17,7 +18,7 @@ test("RefusalLog says once a minute that the disk refuses appends, and when it i
     "RESOURCE_EXHAUSTED",
     "x",
     { reason: "DISK_FULL" },
-    { cause: new Error("no space") },
+    { cause: new NoRoomError("commit", "free space", 0, "7 bytes are free") },
   );
   for (const [nowMs, work] of [
     [0, "committed"],
@@ -36,7 +37,7 @@ test("RefusalLog says once a minute that the disk refuses appends, and when it i
   world.checks = [{ name: "disk", ok: false }];
   world.nowMs = 200_000;
   refusals.refused(full);
-  const told = { reason: "DISK_FULL", detail: "no space" };
+  const told = { reason: "DISK_FULL", detail: "7 bytes are free" };
   expect(lines).toEqual([
     [1, told],
     [60_001, told],

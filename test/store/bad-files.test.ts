@@ -2,7 +2,7 @@ import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { migrations } from "../../src/record/store/migrations.ts";
+import { allMigrations } from "../../src/record/store/migrations.ts";
 import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { StoreOpenError } from "../../src/record/store/sqlite-failure.ts";
 import { append, workerUrl } from "./sample-rows.ts";
@@ -93,7 +93,7 @@ const badFiles: readonly BadFile[] = [
     name: "a newer schema",
     spoil: (_, ledger) => change(ledger, "INSERT INTO migration VALUES (99, 'later', 'x', 0)"),
     kind: "newer-schema",
-    text: new RegExp(`version 99.*up to ${migrations.length};.*newer program`),
+    text: new RegExp(`version 99.*up to ${allMigrations.length};.*newer program`),
   },
   {
     name: "another schema of the same version",

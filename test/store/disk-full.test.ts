@@ -43,7 +43,7 @@ describe("a full disk", () => {
       }
       expect(failure).toBeInstanceOf(StoreError);
       expect(failure).toMatchObject({ failure: "full" });
-      expect((failure as Error).message).toMatch(/^Cannot commit: .*; free space on the file system/);
+      expect((failure as Error).message).toMatch(/^Cannot commit: free space on the file system/);
       expect(acknowledged).toBeGreaterThan(50);
 
       for (let attempt = 0; attempt < 3; attempt += 1) {

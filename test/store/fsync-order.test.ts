@@ -1,8 +1,7 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
+import { canTrace, completedCalls } from "../support/strace.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
-
-const canTrace = process.platform === "linux" && canStrace();
 
 test.skipIf(!canTrace)(
   "an acknowledgement is written after the sync of the write-ahead log has returned (needs strace)",
@@ -63,26 +62,4 @@ function acknowledgementsIn(trace: string): string[] {
     }
   }
   return outcomes;
-}
-
-/** Returns the calls of all threads in the order in which they returned; a write counts when it begins. */
-function completedCalls(trace: string): string[] {
-  const begun = new Map<string, string>();
-  const calls: string[] = [];
-  for (const line of trace.split("\n")) {
-    const [, thread = "", call = ""] = /^(\d+) +(.*)$/.exec(line) ?? [];
-    const unfinished = / <unfinished \.\.\.>$/.exec(call);
-    const resumed = /^<\.\.\. (\w+) resumed>(.*)$/.exec(call);
-    if (unfinished !== null && call.startsWith("write(")) calls.push(call);
-    else if (unfinished !== null) begun.set(thread, call.slice(0, unfinished.index));
-    else if (resumed === null) calls.push(call);
-    else if (resumed[1] !== "write") calls.push((begun.get(thread) ?? "") + (resumed[2] ?? ""));
-  }
-  return calls;
-}
-
-/** strace may be installed and forbidden. */
-function canStrace(): boolean {
-  if (Bun.which("strace") === null) return false;
-  return Bun.spawnSync(["strace", "-o", "/dev/null", "true"], { stdout: "ignore", stderr: "ignore" }).success;
 }

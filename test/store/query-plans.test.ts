@@ -17,6 +17,7 @@ import { readSources } from "../support/source-files.ts";
 import { openWriter } from "./open-writer.ts";
 import { recompiledAmong } from "./recompiled-statements.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
+import { photoNamed, spanRow, traceOf } from "./repeating-rows.ts";
 import { sampleAppend, sampleTombstone } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { readEveryWay, readOrderAndConsumers, useIndexes } from "./read-every-way.ts";
@@ -37,6 +38,7 @@ const mayScan = new Map<string, string>([
   ["SELECT pageno, pagetype, unused FROM dbstat", "once for a file of an older version, in steps"],
   ["SELECT count(*) FROM block_", "verifies a file that no server has open"],
   ["SELECT log, last, count, key, frame FROM block", "verifies a file that no server has open"],
+  ["SELECT count(*) FROM shared_", "verifies a file that no server has open"],
   ["DELETE FROM block_key WHERE log = ? AND stretch", "only after damage"],
   ["DELETE FROM block_id WHERE log = ? AND sequence", "only after damage"],
   ["SELECT position FROM heap WHERE position > ? AND position <= ?", "only after damage, in steps"],
@@ -104,6 +106,8 @@ async function useEverything(): Promise<void> {
     open.commit(
       clusterCommit({ rows: [], heads: [], replicas: [sampleReplica("c", 1)], forks: [sampleFork("c", 1)] }),
     );
+    for (const log of [open.newLog(), open.newLog()])
+      open.commit(traceOf([spanRow(log, 1, photoNamed("shared"))]));
     open.db.run("UPDATE erasure_state SET has_remnants = 1");
     Array.from(open.wipe());
     Array.from(open.writer.heap.repack());
@@ -114,7 +118,10 @@ async function useEverything(): Promise<void> {
       using _ = spyOn(fs, "statfsSync").mockReturnValue(smallDisk);
       const room = new DiskRoom(open.db, open.wal, open.writer.heap);
       room.look();
-      room.erase([{ log: 1, tombstones: [sampleTombstone(1, 1)] }], () => {});
+      room.erase([{ log: 1, tombstones: [sampleTombstone(1, 1)] }], {
+        erase() {},
+        deleteReleasedValues: () => false,
+      });
     }
     const reader = new SqliteReader(open.paths.ledger);
     readEveryWay(open.db);
@@ -154,8 +161,9 @@ describe("the statements of the store", () => {
     const seen = [...statements];
     const written = [
       // test/postgres/store.test.ts looks at the plans of the other engine, and catalog-file.test.ts at those of the catalog.
+      // The spill has a database of its own.
       ...(await readSources("src/record/store")).filter(
-        ({ path }) => !/^src\/record\/store\/(postgres|catalog)\//.test(path),
+        ({ path }) => !/^src\/record\/store\/(postgres\/|catalog\/|sorted-spill)/.test(path),
       ),
       ...(await readSources("src/cluster/store")),
     ].flatMap(({ path, text }) => statementsIn(text).map((pattern) => ({ path, pattern })));

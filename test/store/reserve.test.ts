@@ -8,21 +8,28 @@ import { join } from "node:path";
 import { erasureKey } from "../../src/core/erasure.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import type { RetentionRule } from "../../src/core/retention.ts";
+import { carryOutOffline } from "../../src/record/erasure/carry-out-offline.ts";
 import { Ledger } from "../../src/record/ledger/ledger.ts";
-import { NoRoomError } from "../../src/record/ledger/store-port.ts";
+import { type ErasureStep, NoRoomError } from "../../src/record/ledger/store-port.ts";
 import { SqliteIndexes } from "../../src/record/store/indexes/sqlite-indexes.ts";
 import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
 import { DiskRoom } from "../../src/record/store/room/disk-room.ts";
+import { measureSpace, spare } from "../../src/record/store/room/disk-space.ts";
 import { erasurePieces } from "../../src/record/store/room/erasure-pieces.ts";
+import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
-import { erase, never } from "../erasure/erasing.ts";
-import { append, failureOf, ledgerWorld } from "../support/ledger-world.ts";
+import { valueFaults } from "../../src/record/store/values/value-faults.ts";
+import { erase, never, shape } from "../erasure/erasing.ts";
+import { patternsIn, readFiles } from "../support/file-contents.ts";
+import { append, failureOf, hasher, ledgerWorld } from "../support/ledger-world.ts";
 import { patienceMs } from "../support/until.ts";
-import { openWriter } from "./open-writer.ts";
+import { type OpenWriter, openWriter } from "./open-writer.ts";
 import { RecordedNotices } from "./recorded-notices.ts";
+import { photoNamed, spanRow, textNamed, tombstoneOf, traceOf } from "./repeating-rows.ts";
 import { pendingOf, sampleAppend, sampleTombstone, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { canMount, fillWith, mountTmpfs } from "./tmpfs.ts";
+import { noValues, valuesInFile } from "./value-counts.ts";
 
 setDefaultTimeout(2 * patienceMs);
 
@@ -107,15 +114,68 @@ describe.skipIf(!canMount)("a disk that appends have filled (needs the right to 
     expect(await fill(again.ledger, sizes, 1, together)).toBeGreaterThan((share * 1024 * kiB) / 2);
   });
 
+  test.each([2048, 8192])("is freed by retention if %i KiB are full of shared values", async (kiB) => {
+    using disk = mountTmpfs(kiB) ?? expect.unreachable();
+    const fillWithHistories = async (ledger: Ledger, name: string): Promise<number> => {
+      for (let turn = 0; ; turn += 1) {
+        const payload = textNamed(`${name} ${Math.floor(turn / 4)}`, 60_000 + 2000 * (turn % 4));
+        const [outcome] = await Promise.allSettled([
+          append(ledger, `c/${name}/${turn}`, { key: "span", payload }),
+        ]);
+        if (outcome.status === "fulfilled") continue;
+        expect(outcome.reason).toMatchObject({ facts: { reason: "DISK_FULL" } });
+        return turn;
+      }
+    };
+    let turns: number;
+    {
+      await using first = await ledgerIn(disk.path);
+      turns = await fillWithHistories(first.ledger, "first");
+    }
+    expect(valuesInFile(join(disk.path, "ledger.db")).values).toBeGreaterThan(0);
+    await using again = await ledgerIn(disk.path);
+    await expireAll(again, true);
+    expect(valuesInFile(join(disk.path, "ledger.db"))).toEqual(noValues);
+    expect(await fillWithHistories(again.ledger, "second")).toBeGreaterThan(turns / 2);
+  });
+
+  test("erases a large entry whose values lie among those of others", async () => {
+    using disk = mountTmpfs(32_768) ?? expect.unreachable();
+    const paragraphs = Array.from({ length: 800 }, (_, at) => textNamed(`paragraph ${at}`, 1800));
+    const quarters = [0, 1, 2, 3].map((own) => paragraphs.filter((_, at) => at % 4 === own).join(""));
+    {
+      await using first = await ledgerIn(disk.path);
+      const span = (id: string, payload: string) => append(first.ledger, id, { key: "span", payload });
+      // The second is shared, and stores the values in its order.
+      for (const _ of [1, 2]) await span("all", paragraphs.join(""));
+      for (const [at, quarter] of quarters.entries()) await span(`quarter/${at}`, quarter);
+      await erase(first.ledger, "all");
+      await first.ledger.erasures.compact();
+    }
+    disk.remount("rw,size=5m");
+    await using again = await ledgerIn(disk.path);
+    await fill(again.ledger, [100_000, 5000], 1);
+    expect((await erase(again.ledger, "quarter/0")).pending).toEqual([]);
+    expect(await shape(again.ledger, "quarter/1")).toBe(quarters[1] ?? "");
+    for (const at of [1, 2, 3]) await erase(again.ledger, `quarter/${at}`);
+    expect(valuesInFile(join(disk.path, "ledger.db"))).toEqual(noValues);
+  });
+
   test("tells why, and takes an erasure that waits among refused appends, and a compaction", async () => {
     using disk = mountTmpfs(8192) ?? expect.unreachable();
     await using world = await ledgerIn(disk.path);
     const { ledger, notices } = world;
     await fill(ledger, [200_000, 10_000, 500], 1);
     const payload = randomBytes(300_000);
-    expect((await failureOf(append(ledger, "d", { payload }))).message).toMatch(
-      /^the server's disk is full; nothing was written; \d+ bytes are free, .* reserve for erasure is \d+ bytes; free space .*at least 1 MiB/,
-    );
+    const { message, cause } = await failureOf(append(ledger, "d", { payload }));
+    // No figure, which would tell a tenant whether its last entry was stored anew or shared with another's.
+    expect(message).toMatch(/^the server's disk is full; nothing was written; free space \D*$/);
+    expect(cause).toMatchObject({
+      message: expect.stringMatching(/^\D*$/),
+      figures: expect.stringMatching(
+        /^\d+ bytes are free, .* reserve for erasure is \d+ bytes; free space .*at least 1 MiB/,
+      ),
+    });
     expect((await failureOf(ledger.erasures.compact())).message).toMatch(/compacting needs \d+ MiB/);
 
     let isErased = false;
@@ -239,6 +299,31 @@ test("appends to a disk with room do not ask the file system", () => {
   expect(statfs).toHaveBeenCalledTimes(1);
 });
 
+test("a repeated span that fits only when it is compressed as a whole leaves the reserve", () => {
+  using directory = temporaryDirectory();
+  using open = openWriter(directory.path, "OFF");
+  const room = new DiskRoom(open.db, open.wal, open.writer.heap);
+  const line = textNamed("line", 1500);
+  const table = Array.from({ length: 1000 }, (_, number) => line.replaceAll(/.{400}/g, `$&${number}`)).join(
+    "",
+  );
+  const nextTrace = () => traceOf([spanRow(open.newLog(), 1, table)]);
+  open.commit(nextTrace());
+  open.wal.drain("TRUNCATE");
+  const disk = Object.assign(fs.statfsSync(directory.path), {
+    type: 0,
+    blocks: 1000,
+    bsize: 4096,
+    bavail: 200,
+  });
+  using _ = spyOn(fs, "statfsSync").mockReturnValue(disk);
+  const [spareBytes, { usedPages }] = [spare(measureSpace(open.db)), measureSpace(open.db)];
+  const repeated = nextTrace();
+  room.admitCommit(unpackCommit(packCommit(repeated)));
+  open.commit(repeated);
+  expect(measureSpace(open.db).usedPages - usedPages).toBeLessThan(spareBytes);
+});
+
 test("the pieces of an erasure have each tombstone once, and each mark after the tombstones of its step", async () => {
   const sizes = fc.array(fc.array(fc.nat(100_000), { maxLength: 6 }), { maxLength: 6 });
   const property = fc.property(sizes, fc.nat(300_000), (all, bytesMax) => {
@@ -260,6 +345,70 @@ test("the pieces of an erasure have each tombstone once, and each mark after the
     }
   });
   await fc.assert(property, { seed: 1 });
+});
+
+test("an erasure that stops among the values of a large entry stays pending, and the next attempt deletes the rest", () => {
+  using directory = temporaryDirectory();
+  const smallDisk = { blocks: 1000, bavail: 500, bsize: 4096 } as fs.StatsFs;
+  const [erased, kept] = [
+    spanRow(1, 1, photoNamed("own", 300_000) + photoNamed("common")),
+    spanRow(2, 1, photoNamed("common")),
+  ];
+  const steps = [{ log: 1, tombstones: [tombstoneOf(erased)], hiddenAt: 1 }];
+  const eraseIn = ({ db, wal, writer }: OpenWriter): void => {
+    using _ = spyOn(fs, "statfsSync").mockReturnValue(smallDisk);
+    new DiskRoom(db, wal, writer.heap).erase(steps, writer);
+  };
+  const stateOf = (open: OpenWriter): unknown => ({
+    isMarked: open.number("SELECT count(*) FROM erased WHERE hidden_at = 1") === 1,
+    hasOwnValues: valuesInFile(open.paths.ledger).chunkBytes > 100_000,
+    faults: valueFaults(open.db),
+  });
+  {
+    using open = openWriter(directory.path);
+    for (const row of [erased, kept]) open.commit(traceOf([{ ...row, log: open.newLog() }]));
+    const deleteSome = open.writer.deleteReleasedValues.bind(open.writer);
+    spyOn(open.writer, "deleteReleasedValues")
+      .mockImplementationOnce(deleteSome)
+      .mockImplementationOnce(() => expect.unreachable("stopped"));
+    expect(() => eraseIn(open)).toThrow("stopped");
+    expect(stateOf(open)).toEqual({ isMarked: false, hasOwnValues: true, faults: [] });
+  }
+  using open = openWriter(directory.path);
+  eraseIn(open);
+  expect(stateOf(open)).toEqual({ isMarked: true, hasOwnValues: false, faults: [] });
+  const { strays, chunkBytes } = valuesInFile(open.paths.ledger);
+  expect(strays).toBe(0);
+  expect(chunkBytes, "the common photo").toBeWithin(30_000, 60_000);
+});
+
+test("the values that a stop has left of an erased entry are wiped before its record is done", async () => {
+  using directory = temporaryDirectory();
+  const photo = photoNamed("own", 300_000);
+  let steps: readonly ErasureStep[] = [];
+  let samples: Buffer[];
+  {
+    await using world = await ledgerIn(directory.path);
+    for (const payload of [photo, "stays"]) await append(world.ledger, "trace", { key: "span", payload });
+    world.store.erase = (given) => {
+      steps = given;
+      return Promise.reject(new NoRoomError("erase entries", "no room"));
+    };
+    await Promise.allSettled([erase(world.ledger, "trace", 1)]);
+  }
+  {
+    using open = openWriter(directory.path);
+    open.writer.erase(steps, true);
+    const rows = queryOnce(
+      open.db,
+      "SELECT substr(chunk, 100, 24) FROM shared_value WHERE length(chunk) > 200",
+    );
+    samples = rows.map(([bytes]) => Buffer.from(bytes as Uint8Array));
+  }
+  expect(samples.length).toBeGreaterThan(20);
+  await using world = await ledgerIn(directory.path);
+  await carryOutOffline(world.store, hasher);
+  expect(patternsIn(readFiles(directory.path).values(), samples).length).toBe(0);
 });
 
 test("the steps that erase a long trace end between its blocks", async () => {

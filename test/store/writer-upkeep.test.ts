@@ -8,7 +8,7 @@ import { queryOnce } from "../../src/record/store/sqlite-failure.ts";
 import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { WriteAheadLog } from "../../src/record/store/write-ahead-log.ts";
 import { openWriter } from "./open-writer.ts";
-import { append, sampleAppend, sampleHead, workerUrl } from "./sample-rows.ts";
+import { append, sampleAppend, sampleHead, sampleRows, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const walOf = (directory: string) => join(directory, "ledger.db-wal");
@@ -18,11 +18,17 @@ describe("the write-ahead log", () => {
     using directory = temporaryDirectory();
     const store = await openSqliteStore({ directory: directory.path, workerUrl });
     const commitBytes = 1_000_000;
-    let written = 0;
+    const log = store.newLog();
+    const commits = Array.from({ length: Math.ceil((4 * limits.walBytesMax) / commitBytes) }, (_, index) => {
+      const [before, latest] = [100 * index, 100 * (index + 1)];
+      const from = before === 0 ? undefined : sampleHead(log, before);
+      const rows = sampleRows(log, before + 1, latest, { wireBytes: commitBytes / 100 });
+      return { rows, heads: [{ contextId: "c", from, to: sampleHead(log, latest) }] };
+    });
     let largest = 0;
-    while (written < 4 * limits.walBytesMax) {
-      await append(store, "c", 100, { wireBytes: commitBytes / 100 });
-      written += commitBytes;
+    // All are sent at once, because the writer takes a few milliseconds without a commit for a pause.
+    for (const written of commits.map((commit) => store.commit(commit))) {
+      expect((await written).kind).toBe("committed");
       largest = Math.max(largest, statSync(walOf(directory.path)).size);
     }
     expect(statSync(walOf(directory.path)).size).toBeLessThan(limits.walBytesMax + 2 * commitBytes);

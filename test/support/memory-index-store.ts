@@ -36,6 +36,10 @@ export class MemoryIndexStore implements IndexStore {
     return true;
   }
 
+  async allowsDeltas(): Promise<boolean> {
+    return true;
+  }
+
   async segments(index: string): Promise<readonly number[]> {
     return [...this.#index(index).segments.keys()].toSorted((a, b) => a - b);
   }

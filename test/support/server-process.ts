@@ -97,10 +97,14 @@ export interface Ended {
 }
 
 /** Runs the executable to its end; kills it and throws if that does not come. */
-export async function runExecutable(args: readonly string[], options: SpawnOptions = {}): Promise<Ended> {
+export async function runExecutable(
+  args: readonly string[],
+  options: SpawnOptions = {},
+  timeoutMs?: number,
+): Promise<Ended> {
   const child = await spawnExecutable(args, options);
   try {
-    const code = await within(`converge-ledger ${args.join(" ")} ends`, child.process.exited);
+    const code = await within(`converge-ledger ${args.join(" ")} ends`, child.process.exited, timeoutMs);
     await child.drained;
     return { code, stdout: child.stdout(), stderr: child.stderr() };
   } finally {

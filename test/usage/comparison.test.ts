@@ -151,6 +151,7 @@ test("with too many errors, none is called new by mistake", async () => {
 });
 
 test("a value lists its most frequent new failures, and counts all", async () => {
+  using _ = withValues(limits, { usageNewFailuresMax: 5 });
   const errors = ["a", "b", "c", "d", "e", "f", "g", "g"];
   const steps = errors.flatMap((error, at) => turn(1000 * (at + 1), "release=2", error));
   const report = await reportOf([callWith({ steps: [...turn(0, "release=1"), ...steps] })]);

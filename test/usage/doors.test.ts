@@ -78,8 +78,22 @@ test.each([
   expect((await run(`--${name.replace("_", "-")}`, value)).code).toBe(2);
 });
 
+test.each([
+  ["usage", {}],
+  ["conversations", { failed: false }],
+  ["recall", { query: "order" }],
+])("the tool %s refuses an empty user", async (name, given) => {
+  expect(await callTool(server, name, { ...given, user: "" })).toContain("the argument user is empty");
+});
+
+test("an empty user is everybody for a host that fills in every argument", async () => {
+  const texts = { during: "all", time_zone: "", prefix: "", user: "", agent: "", compare_by: "" };
+  const answer = await callTool(server, "usage", { ...texts, label: [], limit: 0 });
+  expect(JSON.parse(answer)).toMatchObject({ totals: { conversations: 1 } });
+});
+
 test("the tool gives the first rows, and says that there are more", async () => {
-  expect(JSON.parse(await callTool(server, "usage", { during: "", user: "", limit: 1 }))).toMatchObject({
+  expect(JSON.parse(await callTool(server, "usage", { during: "", limit: 1 }))).toMatchObject({
     during: "all",
     totals: { conversations: 1, cost: "~$0.0045+", input_tokens: 3000 },
     users: [{ id: "user-7", conversations: 1 }],

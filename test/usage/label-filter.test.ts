@@ -9,6 +9,7 @@ import { traceContext } from "../conversations/written-traces.ts";
 import { type InProcessServer, startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { memoryIo } from "../support/memory-io.ts";
+import { expectRowsAddUp } from "./adding-up.ts";
 import {
   longChat,
   plainChat,
@@ -57,6 +58,9 @@ test.each<[ConversationsOptions, string[]]>([
   [{ label: "release=1.5", sort: "cost" }, [longChat, stagingChat]],
   [{ label: "release=1.4", during: "2025-06-15T15:06:42.." }, []],
   [{ label: "release=1.4", during: "..2025-06-15T15:06:42" }, [longChat]],
+  [{ during: "2025-06-15T15:06:42..", feedback: "down" }, []],
+  [{ during: "2025-06-15T15:06:42..", feedback: "up" }, [longChat]],
+  [{ during: "..2025-06-15T15:06:42", feedback: "down" }, [longChat]],
   [{ finish: "length" }, [longChat]],
   [{ finish: "length", label: "release=1.4" }, []],
   [{ finish: "refused" }, []],
@@ -118,6 +122,11 @@ test.each([
   const { groups } = JSON.parse(answer) as { groups: { group: object; sums: object }[] };
   const sums = groups.map((each): unknown[] => [Object.values(each.group)[0], Object.values(each.sums)[0]]);
   expect(Object.fromEntries(sums)).toEqual(expected);
+});
+
+test("the list, usage and a count agree under each prefix of a chat that is stored and traced", async () => {
+  await using own = await startInProcessServer(workerUrl, { drainMs: "0" });
+  await expectRowsAddUp(createLedgerClient({ url: own.url, attemptsMax: 1 }));
 });
 
 test("a dump has a column for a label", async () => {

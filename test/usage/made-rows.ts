@@ -58,6 +58,9 @@ export function callWithRows(count: number, valuesAt: (at: number) => Partial<Li
     listedRowsOf: rowsOf,
     listedRowsWith: rowsOf,
     rowsAround: rowsOf,
+    pagesWithOrigins: () => {
+      throw new Error("these rows are not listed");
+    },
     tally: () => Promise.resolve([]),
   };
   const call = catalogWorld().call();

@@ -202,9 +202,9 @@ test.each<[string, Partial<Call>, Partial<Call>?]>([
 });
 
 test.each<[string, Call[], number]>([
-  ["two response ids", [slow, within(0), within(1)], 3],
-  ["two answers without ids", [slow, ...[0, 1].map((nth) => ({ ...within(nth), responseId: null }))], 3],
-  ["two failures with ids", [slow, within(0), within(1)].map((call) => ({ ...failure, ...call })), 3],
+  ["two response ids", [slow, within(0), within(1)], 2],
+  ["two answers without ids", [slow, ...[0, 1].map((nth) => ({ ...within(nth), responseId: null }))], 2],
+  ["two failures with ids", [slow, within(0), within(1)].map((call) => ({ ...failure, ...call })), 1],
   ["two failed attempts", [slow, within(0), within(1)].map((call) => ({ ...call, ...failure })), 1],
   ["two records of one response", [slow, sdk, gateway], 1],
   ["its own call and a stranger's", [slow, within(0), { ...within(1), user: "user-2" }], 2],
@@ -215,20 +215,106 @@ test.each<[string, Call[], number]>([
   }
 });
 
+test.each<[string, (nth: number) => Partial<Call>]>([
+  ["one chat", () => ({ session: "chat-0" })],
+  ["three chats", (nth) => ({ session: `chat-${nth}` })],
+  ["three chats that end in turn", (nth) => ({ session: `chat-${nth}`, endMs: 500 + nth })],
+])(
+  "three parallel calls with equal tokens of %s, which two tracers see, count as three",
+  async (_, factsOf) => {
+    const calls = [0, 1, 2].flatMap((nth) => [
+      { ...slow, trace: 1 + nth, startMs: 10 + nth, ...factsOf(nth) },
+      within(nth),
+    ]);
+    const outerFirst = calls.toSorted((a, b) => a.trace - b.trace);
+    for (const order of [calls, outerFirst, outerFirst.toReversed()]) {
+      const world = await worldWith(...order);
+      expect(await figuresOf(world)).toMatchObject({ steps: { "model ok": 3 }, inputTokens: 1500 });
+      await eraseAll(world.ledger, traceContext(1));
+      expect((await figuresOf(world)).steps["model ok"]).toBe(3);
+    }
+  },
+);
+
 const attempt: Call = { ...gateway, ...failure, endMs: 100 };
 const fallback: Call = { ...gateway, startMs: 110, model: "claude-haiku-4-5" };
 
-test("a gateway's failed attempts in one trace count as the client's failure", async () => {
-  const calls = [{ ...app, ...failure }, attempt, { ...fallback, ...failure }];
+const failedTwice = { "user ok": 1, "model error": 2 };
+const fellBack = { "user ok": 1, "model error": 1, "model ok": 1 };
+
+test.each<[string, Call[], Figures["steps"]]>([
+  ["that answers", [app, attempt, fallback], fellBack],
+  ["that fails too", [{ ...app, ...failure }, attempt, { ...fallback, ...failure }], failedTwice],
+  [
+    "whose failures have the request's id",
+    [
+      { ...app, ...failure },
+      { ...attempt, responseId },
+      { ...fallback, ...failure, responseId },
+    ],
+    failedTwice,
+  ],
+  [
+    "that fails in a conversation of the gateway's own",
+    [{ ...app, ...failure }, ...[attempt, fallback].map((call) => ({ ...call, ...failure, session: "r-9" }))],
+    failedTwice,
+  ],
+  [
+    "that two gateways have seen",
+    [app, attempt, fallback, ...[attempt, fallback].map((call) => ({ ...call, trace: 4, service: "edge" }))],
+    fellBack,
+  ],
+])("each attempt of a fallback %s counts once, in the client's conversation", async (_, calls, counts) => {
   for (const order of [calls, calls.toReversed()]) {
-    const { listed, steps } = await figuresOf(await worldWith(...order));
-    expect([listed, steps]).toEqual([[chatId], { "user ok": 1, "model error": 1 }]);
+    const world = await worldWith(...order);
+    for (const asked of [{}, { user: "user-1" }]) {
+      const { listed, steps } = await figuresOf(world, asked);
+      expect([listed, steps]).toEqual([[chatId], counts]);
+    }
   }
 });
 
-test("a gateway's fallback adds the failure, but no second question", async () => {
-  const { steps } = await figuresOf(await worldWith(app, attempt, fallback));
-  expect(steps).toEqual({ "user ok": 1, "model error": 1, "model ok": 1 });
+const edge: Call = { ...gateway, ...failure, trace: 4, service: "edge", startMs: 20, endMs: 405, responseId };
+
+test.each<[string, Partial<Call>, number]>([
+  ["no id", {}, 1],
+  ["the same id", { responseId }, 1],
+  ["an id of its own", { responseId: `${responseId}2` }, 1],
+  ["its own conversation", { session: "request-9" }, 1],
+  ["another question", { messages: [said("user", "Is it safe?")] }, 2],
+  ["nothing in common", { messages: [] }, 2],
+  ["the same service", { service: "edge" }, 2],
+])("a failure behind a gateway that gives its requests ids, with %s", async (_, facts, count) => {
+  const calls = [edge, { ...gateway, ...failure, ...facts }];
+  for (const order of [calls, calls.toReversed()]) {
+    const { listed, steps } = await figuresOf(await worldWith(...order));
+    expect([listed.length, steps["model error"]]).toEqual([count, count]);
+  }
+});
+
+test.each<[string, Call[]]>([
+  ["traced", [{ ...app, ...failure }]],
+  ["not traced", []],
+])("a failed fallback behind two gateways has two attempts if their client is %s", async (_, client) => {
+  const calls = [...client, edge, attempt, { ...fallback, ...failure }];
+  for (const order of [calls, calls.toReversed()]) {
+    const { listed, steps } = await figuresOf(await worldWith(...order));
+    expect([listed.length, steps]).toEqual([1, failedTwice]);
+  }
+});
+
+test("a gateway's failure before the client's call is not among its attempts", async () => {
+  const world = await worldWith({ ...app, startMs: 105 }, attempt, fallback);
+  const { listed, steps } = await figuresOf(world);
+  expect([listed, steps]).toEqual([[chatId, traceContext(3)], fellBack]);
+});
+
+test("a gateway's attempts go with its trace, and need the right to read it", async () => {
+  const world = await worldWith(app, attempt, fallback);
+  const scopes = ["otel/shop/*", traceContext(1)];
+  expect(await figuresOf(world, { scopes })).toMatchObject(once);
+  await eraseAll(world.ledger, traceContext(3));
+  expect(await figuresOf(world)).toMatchObject(once);
 });
 
 test("a span is joined with the one call that an erasure leaves within it", async () => {
@@ -330,6 +416,15 @@ test("a service's prefix has the calls of its chats, and no other service's", as
   expect(await figuresOf(world, { prefix: "otel/" })).toMatchObject({ inputTokens: 620 });
   const withoutTraces = await reportOf([world.call("otel/desk/*")], { prefix: "otel/desk/" });
   expect(withoutTraces.totals?.inputTokens).toBeUndefined();
+});
+
+test("a user's failures by id, which a download reads, have a call once", async () => {
+  const failed = { error: "overloaded", responseId: null, tokens: null, user: "user-1" };
+  const world = await worldWith({ ...app, ...failed }, { ...sdk, ...failed });
+  for (const filter of [{ failed: true }, { error: "overloaded" }]) {
+    const request = create(ListConversationsRequestSchema, { user: "user-1", byId: true, ...filter });
+    expect((await listConversations(world.call(), request)).conversations).toMatchObject([{ id: chatId }]);
+  }
 });
 
 test("a user gets a call once, whichever telling names the user", async () => {

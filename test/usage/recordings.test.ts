@@ -83,6 +83,12 @@ test.each(files)("$scenario of $name", async (file) => {
     await expectAgreement(call, filters);
 });
 
+test("a chat without recorded questions has the same turns in the list and in a report", async () => {
+  const call = (await recordedWorld({ scenario: "refunds", name: "adk-js" })).call();
+  const [[summary], { totals }] = [await listed(call, {}), await reportOf([call])];
+  expect([summary?.turns, totals?.outcomes?.turns]).toEqual([1, 1]);
+});
+
 test("a fork is a conversation whose copied calls count once, however the work is cut", async () => {
   const world = await recordedWorld(
     { scenario: "ferry", name: "gemini" },

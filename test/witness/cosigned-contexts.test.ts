@@ -2,6 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
+import { firstToken } from "../access/guarded-server.ts";
 import { cli } from "../cli/export/folders.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { scrape } from "../support/scrape.ts";
@@ -47,6 +48,7 @@ test("contexts are cosigned in rounds and for a reader, over restarts and within
 
   held.use(await startServerProcess({ ...asWitness, httpPort: witness.httpPort }));
   const second = await serve("--auth", "always");
+  await firstToken(second);
   const admin = ["--token-file", at("ledger/admin.token")];
   expect((await cli(second.url, "erase", "orders@1", ...admin)).code).toBe(0);
   const made = await cli(second.url, "token", "new", "auditor", "--allow", "read:orders", "--json", ...admin);

@@ -128,15 +128,18 @@ function Changes({ of: input }: Props): JSX.Element | null {
 }
 
 function Actions({ of: input }: Props): JSX.Element {
-  const { record, missing } = input;
+  const { record, missing, requestCaveats } = input;
   const [copy, copied] = useCopy();
+  const caveats = requestCaveats.length === 0 ? undefined : requestCaveats;
   return (
     <div>
       <p class="heading">
         {!missing && (
           <button
             type="button"
-            onClick={() => copy("the input", () => JSON.stringify(chatRequestOf(input), null, 2))}
+            onClick={() =>
+              copy("the input", () => JSON.stringify({ ...chatRequestOf(input), caveats }, null, 2))
+            }
           >
             Copy as JSON
           </button>

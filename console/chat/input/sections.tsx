@@ -13,7 +13,7 @@ import { shortened } from "../../../src/core/json-view.ts";
 import { unlessThrown } from "../../../src/core/unless-thrown.ts";
 import { jsonOf, type Part } from "../../../src/readers/message.ts";
 import { Messages } from "../../conversation/messages.tsx";
-import { plainLine } from "../../home/plain-line.ts";
+import { plainLine } from "../../markdown/plain-line.ts";
 import { Fold, Paged, PlainText } from "../../payload/bounded.tsx";
 import { unquoted } from "../../payload/json.ts";
 import { count, counted, roughly } from "../../shell/format.ts";
@@ -123,7 +123,7 @@ export function SentMessages({ of: input }: Props): JSX.Element {
             <b>
               <Text of={shortened(role)} />
             </b>{" "}
-            <Text of={plainLine(excerpt)} />
+            <Text of={plainLine(excerpt, role)} />
           </li>
         ))}
         {unsentCount > shown.length && <li class="muted">and {count(unsentCount - shown.length)} more</li>}

@@ -20,7 +20,7 @@ export interface Filter {
     readonly choices?: readonly string[];
     /** Of a flag that is not given; false by default. */
     readonly default?: boolean;
-    /** The interfaces that refuse an empty text. MCP takes it as not given, and Python has its own checks. */
+    /** The interfaces that refuse an empty text. MCP and Python have their own checks. */
     readonly refusesEmpty?: readonly CheckingInterface[];
     /** What such a refusal asks for; `a value` by default. */
     readonly wanted?: string;

@@ -46,7 +46,7 @@ export declare const conversationFilters: {
             readonly guesses: readonly ["user_id", "userId"];
         };
         readonly mcp: {
-            readonly help: "Only those of this user id. Empty for all.";
+            readonly help: "Only those of this user id.";
             readonly maxLength: 1000;
         };
     };
@@ -239,6 +239,18 @@ export declare const conversationFilters: {
             readonly help: "An error as the tool usage words it.";
         };
     };
+    /** The kind of the step that `tool`, `model` and `error` describe: `model`, `tool`, `retrieval` or `run`. `model` must then be the exact name. */
+    readonly stepKind: {
+        readonly kind: "text";
+        readonly help: "the kind of the step that tool, model and error describe; model must then be the exact name";
+        readonly only: readonly ["javascript"];
+    };
+    /** The `prefix` of one of `senders()`, followed by its `service`. A dash stands for the empty prefix. */
+    readonly sender: {
+        readonly kind: "text";
+        readonly help: "only those of this sender: its prefix and its service, such as otel/shop";
+        readonly only: readonly ["javascript"];
+    };
     /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
     readonly finish: {
         readonly kind: "text";
@@ -255,7 +267,7 @@ export declare const conversationFilters: {
     /** One message has all these words and "quoted phrases". */
     readonly text: {
         readonly kind: "text";
-        readonly help: "only those with a message or a title that has all these words";
+        readonly help: "only those with a message, a note or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
         readonly command: {
             readonly placeholder: "WORDS";
@@ -314,6 +326,13 @@ export declare const conversationFilters: {
         readonly kind: "list";
         readonly help: "only those whose ids also begin with one of these";
         readonly only: readonly ["javascript"];
+    };
+    /** Sets `running` in each conversation whose last message is recent, and whose answer is due or is being streamed. */
+    readonly markRunning: {
+        readonly kind: "flag";
+        readonly help: "sets running in each conversation whose answer is still due";
+        readonly only: readonly ["javascript"];
+        readonly isCounted: false;
     };
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
@@ -383,7 +402,7 @@ export declare const listFilters: {
             readonly guesses: readonly ["user_id", "userId"];
         };
         readonly mcp: {
-            readonly help: "Only those of this user id. Empty for all.";
+            readonly help: "Only those of this user id.";
             readonly maxLength: 1000;
         };
     };
@@ -576,6 +595,18 @@ export declare const listFilters: {
             readonly help: "An error as the tool usage words it.";
         };
     };
+    /** The kind of the step that `tool`, `model` and `error` describe: `model`, `tool`, `retrieval` or `run`. `model` must then be the exact name. */
+    readonly stepKind: {
+        readonly kind: "text";
+        readonly help: "the kind of the step that tool, model and error describe; model must then be the exact name";
+        readonly only: readonly ["javascript"];
+    };
+    /** The `prefix` of one of `senders()`, followed by its `service`. A dash stands for the empty prefix. */
+    readonly sender: {
+        readonly kind: "text";
+        readonly help: "only those of this sender: its prefix and its service, such as otel/shop";
+        readonly only: readonly ["javascript"];
+    };
     /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
     readonly finish: {
         readonly kind: "text";
@@ -592,7 +623,7 @@ export declare const listFilters: {
     /** One message has all these words and "quoted phrases". */
     readonly text: {
         readonly kind: "text";
-        readonly help: "only those with a message or a title that has all these words";
+        readonly help: "only those with a message, a note or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
         readonly command: {
             readonly placeholder: "WORDS";
@@ -651,6 +682,13 @@ export declare const listFilters: {
         readonly kind: "list";
         readonly help: "only those whose ids also begin with one of these";
         readonly only: readonly ["javascript"];
+    };
+    /** Sets `running` in each conversation whose last message is recent, and whose answer is due or is being streamed. */
+    readonly markRunning: {
+        readonly kind: "flag";
+        readonly help: "sets running in each conversation whose answer is still due";
+        readonly only: readonly ["javascript"];
+        readonly isCounted: false;
     };
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
@@ -728,10 +766,10 @@ export declare const usageFilters: {
             readonly help: "Such as Europe/Berlin. Empty for UTC.";
         };
     };
-    /** Only the contexts whose ids begin with this. */
+    /** Only the conversations whose ids begin with this. */
     readonly prefix: {
         readonly kind: "text";
-        readonly help: "only contexts whose ids begin with this";
+        readonly help: "only conversations whose ids begin with this";
         readonly command: {
             readonly isArgument: true;
         };
@@ -752,7 +790,7 @@ export declare const usageFilters: {
             readonly guesses: readonly ["user_id", "userId"];
         };
         readonly mcp: {
-            readonly help: "Only this user id. Empty for all.";
+            readonly help: "Only this user id.";
             readonly maxLength: 1000;
         };
     };

@@ -30,7 +30,7 @@ export const conversationFilters = {
         wanted: "a user's id",
         command: { placeholder: "ID" },
         http: { guesses: userGuesses },
-        mcp: { help: "Only those of this user id. Empty for all.", maxLength: 1000 },
+        mcp: { help: "Only those of this user id.", maxLength: 1000 },
     },
     source: {
         kind: "text",
@@ -142,6 +142,16 @@ export const conversationFilters = {
         http: { help: "only those with this error, as /v1/usage words it" },
         mcp: { help: "An error as the tool usage words it." },
     },
+    stepKind: {
+        kind: "text",
+        help: "the kind of the step that tool, model and error describe; model must then be the exact name",
+        only: ["javascript"],
+    },
+    sender: {
+        kind: "text",
+        help: "only those of this sender: its prefix and its service, such as otel/shop",
+        only: ["javascript"],
+    },
     finish: {
         kind: "text",
         help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty",
@@ -152,7 +162,7 @@ export const conversationFilters = {
     },
     text: {
         kind: "text",
-        help: "only those with a message or a title that has all these words",
+        help: "only those with a message, a note or a title that has all these words",
         refusesEmpty: ["command"],
         command: { placeholder: "WORDS" },
         http: { guesses: ["q", "query", "search"] },
@@ -197,6 +207,12 @@ export const conversationFilters = {
         kind: "list",
         help: "only those whose ids also begin with one of these",
         only: ["javascript"],
+    },
+    markRunning: {
+        kind: "flag",
+        help: "sets running in each conversation whose answer is still due",
+        only: ["javascript"],
+        isCounted: false,
     },
     joinTwins: {
         kind: "flag",
@@ -252,7 +268,7 @@ export const usageFilters = {
     },
     prefix: {
         kind: "text",
-        help: "only contexts whose ids begin with this",
+        help: "only conversations whose ids begin with this",
         command: { isArgument: true },
         mcp: { help: "Only ids that begin with this. Empty for all." },
     },
@@ -262,7 +278,7 @@ export const usageFilters = {
         refusesEmpty: ["command", "http", "javascript"],
         command: { placeholder: "ID" },
         http: { help: "only the conversations of this user", guesses: userGuesses },
-        mcp: { help: "Only this user id. Empty for all.", maxLength: 1000 },
+        mcp: { help: "Only this user id.", maxLength: 1000 },
     },
     agent: {
         kind: "text",

@@ -51,6 +51,9 @@ def test_the_example_continues_after_kills(example, start_server, monkeypatch, c
             until(lambda: any(b"pears" in entry.payload for entry in ledger.get(context)), "the next turn has begun")
         finally:
             agent.kill()
+    # Otherwise the agent's last append could be stored after the next run has loaded the session.
+    server.kill()
+    server.start()
 
     with ThreadPoolExecutor() as restarts:
 

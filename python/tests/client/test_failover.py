@@ -13,7 +13,7 @@ from converge_ledger._adapters.connect import connect
 from converge_ledger._runtime import run_blocking
 from converge_ledger._wire.failover import Failover
 from converge_ledger._wire.sockets import Socket
-from support.fake_peer import Request, Response, fake_peer, forward
+from support.fake_peer import Request, Response, fake_peer, forward, stream
 from support.waiting import PATIENCE, until
 
 
@@ -141,3 +141,10 @@ def test_a_blocking_upload_that_makes_progress_still_ends_at_its_timeout(monkeyp
     with SlowLine() as line, pytest.raises(TimeoutError):
         run_blocking(Socket(line).send(bytes(100), 10))
     assert clock.now == 10
+
+
+def test_a_watch_that_its_node_ends_as_unavailable_continues_at_the_next(url: str, prefix: str) -> None:
+    with fake_peer(lambda _: stream(end={"error": {"code": "unavailable", "message": "cut off"}})) as peer:
+        Ledger(url).append(prefix, "k", "x")
+        with Ledger([peer.url, url]) as ledger:
+            assert next(ledger.watch_all(prefix)).text() == "x"

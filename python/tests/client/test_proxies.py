@@ -56,13 +56,22 @@ def test_no_rule_disturbs_another(noise: str) -> None:
     assert is_exempt(parse_address("corp.example"), f"{noise},*")
 
 
-def test_all_proxy_is_the_fallback(monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture) -> None:
+def test_all_proxy_is_the_fallback(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("ALL_PROXY", "http://all.example:1")
     monkeypatch.setenv("HTTPS_PROXY", "http://tls.example:1")
     plain, tls = parse_address("http://ledger.example"), parse_address("https://ledger.example")
     assert [proxy_for(plain).host, proxy_for(tls).host] == ["all.example", "tls.example"]
-    monkeypatch.setenv("ALL_PROXY", "socks5://all.example:1")
-    assert [proxy_for(plain), proxy_for(plain), len(caplog.messages)] == [None, None, 1]
+
+
+@pytest.mark.parametrize("variable", ["ALL_PROXY", "HTTP_PROXY"])
+def test_a_socks_proxy_is_not_bypassed(variable: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv(variable, "socks5://127.0.0.1:1")
+    remote = parse_address("http://ledger.example")
+    with pytest.raises(ValueError, match=f"in {variable}, or add the host to NO_PROXY"):
+        proxy_for(remote)
+    assert proxy_for(parse_address("localhost:8080")) is None
+    monkeypatch.setenv("NO_PROXY", "ledger.example")
+    assert proxy_for(remote) is None
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])

@@ -24,6 +24,13 @@ def test_a_large_value_comes_back_whole_and_is_erased_with_its_parts(ledger: Led
         ledger.read(prefix, receipt)
 
 
+def test_erase_takes_the_parts_of_a_sequence_and_not_of_a_range(ledger: Ledger, prefix: str) -> None:
+    first, second = (ledger.put(prefix, key, LARGE).sequence for key in "ab")
+    assert ledger.erase(prefix, first).sequences == range(1, 7)
+    ledger.erase(prefix, range(second, second + 1))
+    assert [entry.sequence for entry in ledger.get(prefix) if entry.erased] == [*range(1, 7), second]
+
+
 async def test_every_source_is_cut_at_the_same_places(async_ledger: AsyncLedger, prefix: str) -> None:
     async def chunks() -> AsyncIterator[str]:
         for start in range(0, len(LARGE), 700_001):
@@ -66,3 +73,4 @@ def test_a_forged_list_cannot_erase_other_entries(ledger: Ledger, prefix: str) -
     assert ledger.read(prefix, 1) == b"stays"
     with pytest.raises(LedgerError, match="has no entry 3"):
         ledger.read(prefix, 3)
+    assert ledger.erase(prefix, 2).sequences == range(2, 3)

@@ -15,13 +15,13 @@ from support.server import EXECUTABLE, Server
 @pytest.mark.parametrize(
     ("page", "printed"),
     [
-        ("docs/guide/latest.md", ["users/9 profile {'plan': 'pro'}"]),
         ("python/README.md", ["1 {'city': 'Oslo'}", "found: city: Oslo", "proven: demo 1"]),
         (
             "docs/guide/python.md",
             [
                 "{'city': 'Oslo'}",
                 "demo 1 city: Oslo",
+                "users/9 profile {'plan': 'pro'}",
                 " 100 4950",
                 "chats/7 Where is my parcel? 1 0",
                 "user ['Where is my parcel?']",

@@ -5,6 +5,7 @@ from pydantic_ai import Agent, Conversation, DeferredToolRequests, Tool
 from pydantic_ai.conversation_store import ConversationConflict
 from pydantic_ai.models.test import TestModel
 
+from converge_ledger import NewEntry
 from converge_ledger.pydantic_ai import ErasedHistoryError, LedgerConversationStore
 from pydantic_steps.agents import gardener, stored_bytes
 
@@ -81,6 +82,30 @@ async def test_a_deletion_erases_large_messages_and_leaves_a_fork_whole(store, a
     assert b"secret" not in await stored_bytes(async_ledger, prefix)
     assert (await store.load("fork")).messages == first.all_messages()
     assert [record.conversation_id for record in await store.list_conversations(scope="user")] == ["fork"]
+
+
+@pytest.mark.parametrize("is_split", [False, True])
+async def test_a_deletion_erases_what_an_interrupted_first_save_left(
+    store, async_ledger, prefix, monkeypatch, is_split
+):
+    result = await answer(store, "secret")
+    put_batch = async_ledger.put_batch
+
+    async def interrupted(context, entries):
+        if entries[-1].key != "record":
+            return await put_batch(context, entries)
+        await put_batch(context, [NewEntry("parts:1", "secret")] if is_split else entries[:1])
+        raise ConnectionAbortedError
+
+    with monkeypatch.context() as patch:
+        patch.setattr(async_ledger, "put_batch", interrupted)
+        with pytest.raises(ConnectionAbortedError):
+            await store.save(result)
+    assert b"secret" in await stored_bytes(async_ledger, prefix)
+    await store.delete("garden")
+    assert b"secret" not in await stored_bytes(async_ledger, prefix)
+    await store.save(await answer(store, "fern"))
+    assert await store.load("garden") is not None
 
 
 async def test_a_second_deletion_finishes_an_erasure_that_failed(store, async_ledger, prefix, monkeypatch):

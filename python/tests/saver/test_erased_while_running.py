@@ -12,6 +12,7 @@ from langgraph.types import interrupt
 from converge_ledger import LedgerError
 from converge_ledger._adapters import fence
 from converge_ledger.langgraph import LedgerSaver, LedgerStore
+from support.waiting import until
 
 
 class Chat:
@@ -48,6 +49,12 @@ class Chat:
         context = contextvars.copy_context()
         self.work = lambda: context.run(self.store.put, ("bob",), "pet", {"name": "gecko"})
 
+    def wait_for_writes(self):
+        """With durability "sync", a step waits for its checkpoint, but not for the writes that have led to it."""
+        thread = self.contexts[0]
+        *_, parent, _ = (entry.key for entry in self.ledger.get(thread) if entry.key.startswith("id:"))
+        until(lambda: self.ledger.last(thread, key=parent.replace("id:", "write:", 1)), "the writes are stored")
+
     def erase(self):
         for context in self.contexts:
             self.ledger.erase(context, "all")
@@ -73,7 +80,7 @@ def test_a_run_that_has_waited_writes_nothing(ledger, prefix, monkeypatch):
     monkeypatch.setattr(fence, "_PAUSE_SECONDS_MIN", 0)
     chat = Chat(ledger, prefix)
     chat.turn("ferret")
-    chat.erased_turn("limps", chat.erase)
+    chat.erased_turn("limps", lambda: (chat.wait_for_writes(), chat.erase()))
     thread = ledger.describe(chat.contexts[0])
     assert thread.latest_sequence == thread.whole_erasure_sequence
 
@@ -116,5 +123,10 @@ def test_a_first_run_outlasts_the_erasure_of_its_first_entry_and_erases_nothing(
 def test_a_range_with_every_entry_ends_a_run(ledger, prefix):
     chat = Chat(ledger, prefix)
     thread = chat.contexts[0]
-    chat.erased_turn("ferret", lambda: ledger.erase(thread, range(1, ledger.describe(thread).latest_sequence + 1)))
+
+    def erase_every_entry():
+        chat.wait_for_writes()
+        ledger.erase(thread, range(1, ledger.describe(thread).latest_sequence + 1))
+
+    chat.erased_turn("ferret", erase_every_entry)
     assert chat.saver.get_tuple(chat.config) is None

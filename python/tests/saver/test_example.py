@@ -33,9 +33,9 @@ def test_the_example_continues_after_kill_9_of_itself_and_the_server(start_serve
 
 
 def test_the_examples_of_the_page_run(url: str, capsys: pytest.CaptureFixture[str]) -> None:
-    for block in python_blocks("docs/guide/langgraph.md") + python_blocks("docs/reference/langgraph-python.md"):
+    for block in python_blocks("docs/guide/langgraph.md") + python_blocks("docs/reference/langgraph.md"):
         exec(
             compile(block.replace("http://localhost:8080", url), "page", "exec", dont_inherit=True),
             {"__name__": "page"},
         )
-    assert capsys.readouterr().out == "1 so far\nitem='tea'\n"
+    assert capsys.readouterr().out == "1 so far\nI bought a red bicycle\nitem='tea'\n"

@@ -101,7 +101,7 @@ def test_the_example_remembers_through_kill_9_of_itself_and_the_server(start_ser
 
 
 def test_the_manual(url: str, capsys: pytest.CaptureFixture[str]) -> None:
-    [block] = python_blocks("docs/guide/langgraph-store.md")
+    [block] = [each for each in python_blocks("docs/guide/langgraph.md") if "LedgerStore" in each]
     exec(block.replace("http://localhost:8080", url), {})
     assert capsys.readouterr().out == "I bought a red bicycle\n"
 

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "../../../test/support/free-port.ts";
 import { type Bench, scratchDirectory, scratchFile } from "../run/bench.ts";
-import { startChild } from "../run/child.ts";
+import { runChild, startChild } from "../run/child.ts";
 
 /** docs/internals/benchmarking.md installs a current version here. */
 const ownProgram = join(homedir(), ".cache", "converge-ledger", "nats-peer", "nats-server");
@@ -16,6 +16,7 @@ export const natsStreams = 16;
 export interface Nats extends AsyncDisposable {
   readonly pid: number;
   readonly port: number;
+  readonly syncsEveryMessage: boolean;
   /** Of all streams. */
   totals(): Promise<{ readonly messages: number; readonly bytes: number }>;
 }
@@ -31,15 +32,18 @@ export function canSyncEveryMessage(version: string): boolean {
   return Bun.semver.satisfies(version, ">=2.10.0");
 }
 
-/** Starts a JetStream server that syncs before every acknowledgement. It stores the messages of `append.NAME` under `stored.STREAM.NAME`. */
+/** Starts a JetStream server that syncs before every acknowledgement, if it can. It stores `append.NAME` under `stored.STREAM.NAME`. */
 export async function startNats(bench: Bench): Promise<Nats> {
   await using stack = new AsyncDisposableStack();
   const data = stack.use(await scratchDirectory(bench, "nats"));
   const [port, monitorPort] = [await freePort(), await freePort()];
+  const syncsEveryMessage = canSyncEveryMessage(
+    /\d+\.\d+\.\d+/.exec(await runChild([natsProgram, "--version"]))?.[0] ?? "",
+  );
   const settings = [
     `listen: "127.0.0.1:${port}"`,
     `http: "127.0.0.1:${monitorPort}"`,
-    `jetstream { store_dir: ${JSON.stringify(data.path)}, sync_interval: always }`,
+    `jetstream { store_dir: ${JSON.stringify(data.path)}${syncsEveryMessage ? ", sync_interval: always" : ""} }`,
     `mappings { "append.*": "stored.{{partition(${natsStreams},1)}}.{{wildcard(1)}}" }`,
   ];
   const server = stack.use(startChild([natsProgram, "-c", await scratchFile(bench, settings.join("\n"))]));
@@ -53,6 +57,7 @@ export async function startNats(bench: Bench): Promise<Nats> {
   return {
     pid: server.pid,
     port,
+    syncsEveryMessage,
     totals: async () => {
       const answer = await fetch(`http://127.0.0.1:${monitorPort}/jsz`, { keepalive: false });
       return (await answer.json()) as { messages: number; bytes: number };

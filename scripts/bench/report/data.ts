@@ -186,6 +186,7 @@ export interface Report {
   readonly clusterLines?: readonly DatedLine[];
   /** Likewise, of the rows `forget`. */
   readonly erasureLines?: readonly DatedLine[];
+  readonly workerLines?: readonly DatedLine[];
   isFinished: boolean;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The chat store under `streamText`. See docs/internals/benchmarking-chats.md.
+ * The chat store under `streamText`.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The main load: chats that are running, with a sidebar and a console asking. See docs/internals/benchmarking-live.md.
+ * The main load: chats that are running, with a sidebar and a console asking. See docs/internals/benchmarking.md.
  *
  * @module
  */

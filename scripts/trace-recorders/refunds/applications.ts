@@ -24,7 +24,11 @@ export async function installedApplication(name: string): Promise<Application> {
   const script = `${folder}/with-${name}.mjs`;
   if (await Bun.file(script).exists()) {
     await outputOf([bun, "install", "--frozen-lockfile"], { cwd: folder });
-    return { command: [process.execPath, script], versions: new Map(Object.entries(manifest.dependencies)) };
+    // The version of an alias has the name of the package before it.
+    const versions = Object.entries(manifest.dependencies).map(
+      ([alias, version]) => [alias, version.replace(/.*@/, "")] as const,
+    );
+    return { command: [process.execPath, script], versions: new Map(versions) };
   }
   const project = `${folder}/with-${name}`;
   if (await Bun.file(`${project}/pom.xml`).exists()) return await javaApplication(project);

@@ -55,7 +55,7 @@ export class TurnScript {
     this.#turn = turn;
   }
 
-  /** The name of a tool in an MCP server has a prefix, which the lines lack. */
+  /** The name of a tool in an MCP server or a plugin has a prefix, which the lines lack. */
   next(prompt: string, tools: OfferedTools): Line {
     const plainTools = new Map(Array.from(tools, ([name, parameters]) => [plainName(name), parameters]));
     const offeredName = (name: string): string =>
@@ -82,7 +82,7 @@ export class TurnScript {
 }
 
 export function plainName(tool: string): string {
-  return tool.replace(/^mcp__shop__/, "");
+  return tool.replace(/^(?:mcp__shop__|shop-)/, "");
 }
 
 function supportLines(tools: OfferedTools): Line[][] {

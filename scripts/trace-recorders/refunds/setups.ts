@@ -22,6 +22,10 @@ const untracedSummary = "The call that summarises the history has no span.";
 const noReasoning = "The spans of model calls have no reasoning tokens.";
 const noCacheWrites = "The spans of model calls have no tokens written to the cache.";
 const untracedTools = "Tools have no spans, and a request does not mark the result of a failed one.";
+const printedCounts =
+  "Cached and reasoning tokens are on no span, and only printed in a line of Python's log.";
+const noTexts = "By default the spans have no messages.";
+const untracedFailure = "A failed call has no span, so its turn is missing.";
 const bareConverse =
   "With `TRACELOOP_METRICS_ENABLED=false`, the spans of model calls have no messages and no tokens.";
 
@@ -504,5 +508,98 @@ export const setups: Readonly<Record<string, Setup>> = {
     packages: ["dspy", "openinference-instrumentation-dspy"],
     env: { LITELLM_LOCAL_MODEL_COST_MAP: "true" },
     shapes: usualShapes,
+  },
+  "semantic-kernel": {
+    library: "Semantic Kernel",
+    untold: { cached: printedCounts, reasoning: printedCounts },
+    packages: ["semantic-kernel"],
+    shapes: ["subagent", "parallel tools", "failure"],
+    env: { SEMANTICKERNEL_EXPERIMENTAL_GENAI_ENABLE_OTEL_DIAGNOSTICS_SENSITIVE: "true" },
+  },
+  livekit: {
+    library: "LiveKit Agents",
+    packages: ["livekit-agents"],
+    shapes: ["parallel tools", "failure", "streaming"],
+  },
+  "strands-js": {
+    library: "Strands Agents for TypeScript",
+    untold: { reasoning: noReasoning },
+    packages: ["@strands-agents/sdk"],
+    shapes: ["subagent", "side call", "parallel tools", "failure", "streaming"],
+  },
+  "adk-js": {
+    library: "ADK for TypeScript",
+    untold: { questions: noTexts, answers: noTexts },
+    packages: ["@google/adk"],
+    shapes: ["subagent", "parallel tools", "failure"],
+  },
+  "openai-agents-js": {
+    library: "OpenAI Agents for TypeScript with OpenInference",
+    packages: ["@openai/agents", "@arizeai/openinference-instrumentation-openai-agents"],
+    shapes: [...shapesWithout("retrieval", "shortened history"), "handoff"],
+  },
+  "openai-js+openllmetry": {
+    library: "OpenAI's SDK for TypeScript with OpenLLMetry",
+    untold: {
+      questions: untracedFailure,
+      answers: untracedFailure,
+      modelCalls: untracedFailure,
+      failures: untracedFailure,
+      cached: "The spans of model calls have no tokens read from the cache.",
+      reasoning: noReasoning,
+      toolFailures: untracedTools,
+    },
+    packages: ["openai-6", "@traceloop/instrumentation-openai"],
+    shapes: sdkShapes,
+  },
+  "openai-js+otel": {
+    library: "OpenAI's SDK for TypeScript with OpenTelemetry's instrumentation",
+    untold: { toolFailures: untracedTools },
+    packages: ["openai-6", "@opentelemetry/instrumentation-openai"],
+    shapes: sdkShapes,
+  },
+  "openlit+openai": {
+    library: "OpenAI's SDK with OpenLIT",
+    untold: { toolFailures: untracedTools },
+    packages: ["openai", "openlit"],
+    shapes: sdkShapes,
+  },
+  langtrace: {
+    library: "OpenAI's SDK with Langtrace",
+    untold: {
+      toolCalls: "An answer with a text lacks its tool calls, so those tools have no names.",
+      toolFailures: untracedTools,
+      reasoning: noReasoning,
+    },
+    packages: ["openai", "langtrace-python-sdk"],
+    shapes: sdkShapes,
+    env: { LANGTRACE_ERROR_REPORTING: "False", LANGTRACE_SESSION_ID: "chat-7" },
+  },
+  "anthropic-sdk+mlflow": {
+    library: "Anthropic's SDK with MLflow",
+    packages: ["anthropic", "mlflow-skinny"],
+    shapes: sdkShapes,
+    env: mlflow,
+  },
+  "google-genai+mlflow": {
+    library: "Google GenAI with MLflow",
+    packages: ["google-genai", "mlflow-skinny"],
+    shapes: [...sdkShapes, "tool runner"],
+    env: mlflow,
+  },
+  "llamaindex+openllmetry": {
+    library: "LlamaIndex with OpenLLMetry",
+    packages: [
+      "llama-index-core",
+      "opentelemetry-instrumentation-llamaindex",
+      "opentelemetry-instrumentation-openai",
+    ],
+    shapes: allShapes,
+  },
+  "openai-agents+logfire": {
+    library: "OpenAI Agents with Logfire",
+    packages: ["openai-agents", "logfire"],
+    shapes: [...usualShapes, "handoff"],
+    env: logfire,
   },
 };

@@ -70,6 +70,8 @@ export class StandIn {
   }
 
   async respond(request: Request): Promise<Response> {
+    // LiveKit opens its connection by listing the models.
+    if (request.method === "GET") return Response.json({ data: [] });
     const body: unknown = await request.json();
     // Some tracers have times in milliseconds.
     await Bun.sleep(5);

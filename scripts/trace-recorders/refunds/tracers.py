@@ -36,7 +36,7 @@ class Tracer:
 
 def start_tracer(sdk: str) -> Tracer:
     """`sdk` is a key of `OPENINFERENCE_CLASSES`."""
-    starts = (langfuse, langsmith, logfire, mlflow, openinference, openlit, openllmetry, otel)
+    starts = (langfuse, langsmith, langtrace, logfire, mlflow, openinference, openlit, openllmetry, otel)
     return next((start for start in starts if start.__name__ in OPTIONS), plain)(sdk)
 
 
@@ -44,17 +44,22 @@ def plain(sdk: str) -> Tracer:
     return Tracer(export_traces().get_tracer("shop").start_as_current_span("turn", attributes=IDS))
 
 
-def otel(sdk: str) -> Tracer:
-    """OpenTelemetry's own instrumentations, which send messages as log records."""
+def export_logs() -> Any:
     from opentelemetry._logs import set_logger_provider
     from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
     from opentelemetry.sdk._logs import LoggerProvider
     from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
 
-    tracer = plain(sdk)
     logs = LoggerProvider()
     logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter()))
     set_logger_provider(logs)
+    return logs
+
+
+def otel(sdk: str) -> Tracer:
+    """OpenTelemetry's own instrumentations, which send messages as log records."""
+    tracer = plain(sdk)
+    export_logs()
     if sdk == "bedrock":
         from opentelemetry.instrumentation.botocore import BotocoreInstrumentor as Instrumentor
     else:
@@ -92,6 +97,20 @@ def langsmith(sdk: str) -> Tracer:
     )
 
 
+def langtrace(sdk: str) -> Tracer:
+    from langtrace_python_sdk import langtrace, with_langtrace_root_span
+    from langtrace_python_sdk.utils.with_root_span import with_additional_attributes
+    from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
+
+    # It would ask PyPI for its latest version.
+    langtrace.check_if_sdk_is_outdated = lambda: None
+    langtrace.init(
+        custom_remote_exporter=OTLPSpanExporter(), session_id=CHAT, disable_instrumentations={"all_except": [sdk]}
+    )
+    with_user = with_additional_attributes({"user_id": USER})
+    return Tracer(lambda function: with_langtrace_root_span("turn")(with_user(function)))
+
+
 def logfire(sdk: str) -> Tracer:
     import logfire
 
@@ -118,7 +137,7 @@ def autolog_with_mlflow(library: str) -> None:
 
 
 def mlflow(sdk: str) -> Tracer:
-    autolog_with_mlflow(sdk)
+    autolog_with_mlflow("gemini" if sdk == "google_genai" else sdk)
     import mlflow
 
     def turn(function: Callable[[str], str]) -> Callable[[str], str]:

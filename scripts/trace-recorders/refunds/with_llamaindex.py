@@ -1,4 +1,4 @@
-"""LlamaIndex with OpenInference. The subagent's search rewrites its query, and the memory has a limit of tokens."""
+"""LlamaIndex with a tracer. The subagent's search rewrites its query, and the memory has a limit of tokens."""
 
 from llama_index.core import Document, SummaryIndex
 from llama_index.core.agent.workflow import FunctionAgent
@@ -6,9 +6,17 @@ from llama_index.core.memory import Memory
 from llama_index.llms.openai import OpenAI
 from openinference.instrumentation import using_attributes
 from openinference.instrumentation.llama_index import LlamaIndexInstrumentor
-from shop import CHAT, MODEL, POLICIES, PROMPTS, USER, converse, export_traces, find_order, refund_order
+from shop import CHAT, MODEL, OPTIONS, POLICIES, PROMPTS, USER, converse, export_traces, find_order, refund_order
+from tracers import IDS
 
-LlamaIndexInstrumentor().instrument(tracer_provider=export_traces())
+provider = export_traces()
+if "openllmetry" in OPTIONS:
+    from opentelemetry.instrumentation import llamaindex, openai
+
+    llamaindex.LlamaIndexInstrumentor().instrument()
+    openai.OpenAIInstrumentor().instrument()
+else:
+    LlamaIndexInstrumentor().instrument(tracer_provider=provider)
 llm = OpenAI(model=MODEL)
 index = SummaryIndex.from_documents([Document(text=text) for text in POLICIES])
 
@@ -33,7 +41,11 @@ memory = Memory.from_defaults(session_id=CHAT, token_limit=90, token_flush_size=
 
 
 async def turn(question: str) -> str:
-    with using_attributes(session_id=CHAT, user_id=USER):
+    with (
+        provider.get_tracer("shop").start_as_current_span("turn", attributes=IDS)
+        if "openllmetry" in OPTIONS
+        else using_attributes(session_id=CHAT, user_id=USER)
+    ):
         return str(await support.run(question, memory=memory))
 
 

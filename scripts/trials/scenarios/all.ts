@@ -4,6 +4,7 @@ import { cleanPartition, cutLink, mergeWinnerKilled, oneWayPartition, slowLink }
 import { alone, joinLate, killHome, longAbsence, restartTwo, startAtOnce, stopHome } from "./processes.ts";
 import type { Scenario } from "./scenario.ts";
 import { upgrade, upgradeOne, upgradeTwo } from "./versions.ts";
+import { workers } from "./workers.ts";
 
 export const scenarios: readonly Scenario[] = [
   alone,
@@ -22,6 +23,7 @@ export const scenarios: readonly Scenario[] = [
   joinLate,
   longAbsence,
   copiedDirectory,
+  workers,
   upgrade,
   upgradeTwo,
   upgradeOne,

@@ -10,7 +10,6 @@ import { entryOf, erasureKey } from "../../core/erasure.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { asList } from "../../core/json-values.ts";
 import { limits } from "../../core/limits.ts";
-import { typeName } from "../../core/readable-payload.ts";
 import { refused } from "../../core/reasons.ts";
 import { jsonIfValid, unlessThrown } from "../../core/unless-thrown.ts";
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
@@ -20,7 +19,7 @@ import {
   RegroupTracesResponseSchema,
 } from "../../gen/converge/ledger/v1/attributes_pb.ts";
 import type { NamedService } from "../../readers/attribute-names/name-changes.ts";
-import { pointerPayloadOf, traceOfService } from "../../readers/formats/otel/pointers.ts";
+import { pointerInputOf, traceOfService } from "../../readers/formats/otel/pointers.ts";
 import { entryMessageOf, LedgerPort, type ReadingCall } from "../../readers/ledger-port.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
@@ -99,7 +98,8 @@ async function regroupStep(
   const named = await inLanes(traceIds, readLanes, (id) => conversationsOf(regrouping, listId, id, done));
   const pointers = new Map<string, AppendInput[]>();
   for (const [at, traceId] of traceIds.entries())
-    for (const contextId of named[at] ?? []) pointers.getOrInsert(contextId, []).push(pointerTo(traceId));
+    for (const contextId of named[at] ?? [])
+      pointers.getOrInsert(contextId, []).push(pointerInputOf(traceId));
   if (!regrouping.isDryRun)
     await inLanes([...pointers], tracesPerStep, ([contextId, inputs]) =>
       append(regrouping, contextId, inputs, done),
@@ -127,18 +127,6 @@ async function conversationsOf(
     if (done.gaps.length < gapsMax) done.gaps.push(`${quote(traceId)} was not read: ${error.message}`);
     return [];
   }
-}
-
-/** Equals the pointer that the receiver writes, so that either is a retry of the other. */
-function pointerTo(traceId: string): AppendInput {
-  const metadata = [[typeName, "application/json"]] as const;
-  return {
-    key: "trace",
-    payload: pointerPayloadOf(traceId),
-    metadata,
-    receivedLamport: 0n,
-    idempotencyKey: traceId.slice(-32),
-  };
 }
 
 async function append(

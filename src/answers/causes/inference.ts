@@ -9,7 +9,7 @@ import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { KeptConversations } from "../../readers/kept-conversations.ts";
 import type { LinkNode } from "./link-node.ts";
 import { ConversationLinks } from "./links.ts";
-import { referenceText } from "../../core/causes.ts";
+import { type EntryReference, referenceText } from "../../core/causes.ts";
 import type { Entry } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
@@ -51,28 +51,38 @@ export class Inference {
     const isFrameworks = source !== undefined || isPart(entry);
     if (!isFrameworks && !formatOf([{ ...entry, metadata: Object.fromEntries(entry.metadata) }]))
       return undefined;
-    const all = await this.#linksIn(contextId);
-    // A span of a shared trace is a message in one of its conversations at most.
-    const nodes = all.map((links) => links.nodeAt(contextId, sequence, this.#effects));
-    const node = nodes.find((each) => each?.role !== "span") ?? nodes[0];
+    const links = await this.#linksAt({ contextId, sequence });
+    const node = links?.nodeAt(contextId, sequence, this.#effects);
     const mayRepeat = !this.#effects && /^(?:value|checkpoint):/.test(entry.key);
     if (!isFrameworks || (node !== undefined && !mayRepeat)) return node;
-    return all[0]?.stateAt(contextId, sequence, new Set(passages.map(({ text }) => text)));
+    return links?.stateAt(contextId, sequence, new Set(passages.map(({ text }) => text)));
   }
 
-  /** Returns the results of `recall` in the conversations of a context that list an entry. */
-  async recallsOf(contextId: string, reference: string, time: string): Promise<LinkNode[]> {
-    return (await this.#linksIn(contextId))
-      .flatMap(({ messages }) => messages)
-      .filter(({ recalled }) =>
+  /** Returns a search for the results of `recall` that list an entry. It looks into the conversation of each candidate once. */
+  recallFinder(reference: string, time: string): (candidate: EntryReference) => Promise<LinkNode[]> {
+    const searched = new Set<ConversationLinks>();
+    return async (candidate) => {
+      const links = await this.#linksAt(candidate);
+      if (links === undefined || searched.has(links)) return [];
+      searched.add(links);
+      return links.messages.filter(({ recalled }) =>
         recalled.some((each) => each.time === time && referenceText(each) === reference),
       );
+    };
   }
 
-  #linksIn(contextId: string): Promise<ConversationLinks[]> {
-    const linksOf = (read: LinkedConversation): ConversationLinks =>
-      this.#links.getOrInsertComputed(read, () => new ConversationLinks(read));
-    const links = this.#reading.then(() => Array.fromAsync(this.#conversations.in(contextId), linksOf));
+  /** The first conversation of a shared trace tells whose an entry is, and stands in for one that cannot be read. */
+  async #linksAt({ contextId, sequence }: EntryReference): Promise<ConversationLinks | undefined> {
+    const first = await this.#linksOf(contextId);
+    const otherChat = first?.otherChatAt(contextId, sequence);
+    return otherChat === undefined ? first : ((await this.#linksOf(otherChat)) ?? first);
+  }
+
+  #linksOf(contextId: string): Promise<ConversationLinks | undefined> {
+    const links = this.#reading.then(async () => {
+      const read = await this.#conversations.ownOf(contextId);
+      return read && this.#links.getOrInsertComputed(read, () => new ConversationLinks(read));
+    });
     this.#reading = links;
     return links;
   }

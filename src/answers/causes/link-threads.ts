@@ -4,7 +4,7 @@
  * @module
  */
 
-import { textOf } from "../../core/json-view.ts";
+import { valueKeyOf } from "../../readers/formats/values.ts";
 import type { PlacedMessage } from "../../readers/conversation.ts";
 import type { LinkNode } from "./link-node.ts";
 import { requestRoles, type ToolCall } from "../../readers/message.ts";
@@ -112,7 +112,7 @@ export class Threads {
     const open = this.#openCalls;
     const unused = open.filter(({ call }) => !this.#started.has(call));
     return (
-      unused.find(({ call }) => task && textOf(call.arguments).includes(task)) ??
+      unused.find(({ call }) => task && valueKeyOf(call.arguments).includes(task)) ??
       [...unused, ...open].find(({ call }) => call.name === agent) ??
       unused.at(-1) ??
       open.at(-1)
@@ -135,6 +135,12 @@ function isInsertedLater({ role, parts, timeNs }: LinkNode, node: LinkNode): boo
   return timeNs > node.timeNs && (role === "summary" || (role === "notice" && parts[0]?.kind !== "notice"));
 }
 
+/** True for the span of a tool that began before the span of another had its result. No recorded answer has asked for either. */
+function runsBeside({ parts, contextId, timeNs }: LinkNode, last: LinkNode | undefined): boolean {
+  const isOwnResult = last?.role === "tool" && last.causes[0]?.sequence === last.sequence;
+  return isOwnResult && parts[0]?.kind === "call" && last.contextId === contextId && last.timeNs > timeNs;
+}
+
 function predecessorsIn(
   { request, distance, inputs, recalls, last, approval }: Thread,
   node: LinkNode,
@@ -144,6 +150,7 @@ function predecessorsIn(
   if (node.role === "user") return [approval];
   if (node.role === "retrieval" && last.role === "retrieval") return last.causes;
   if (node.role !== "assistant") return [approval ?? last];
+  if (runsBeside(node, last)) return last.causes[0]?.causes ?? [];
   // Traces without contents have no requests, and must not become one long chain.
   if (inputs.length === 0 && request === undefined && last.contextId !== node.contextId) return [];
   if (distance === 0) return [...inputs, ...recalls, approval];
@@ -156,9 +163,9 @@ export function advance(thread: Thread, node: LinkNode): void {
   // The model sees a program's text, but no event of the run.
   if (node.role === "notice" && first?.kind === "notice") return;
   if (node.role !== "tool") thread.approval = undefined;
-  if (node.role === "assistant")
+  if (node.role !== "assistant") thread.inputs.push(node);
+  else if (!runsBeside(node, thread.last))
     thread.inputs = thread.inputs.filter((input) => isInsertedLater(input, node)).slice(-1);
-  else thread.inputs.push(node);
   if (node.role === "user" || node.role === "task") [thread.request, thread.distance] = [node, 0];
   else if (node.role === "assistant" || node.role === "tool") thread.distance += 1;
   thread.last = node;

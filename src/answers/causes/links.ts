@@ -5,6 +5,7 @@
  * @module
  */
 
+import { referenceText } from "../../core/causes.ts";
 import type { PlacedMessage } from "../../readers/conversation.ts";
 import { withTrueSpeaker } from "../../readers/formats/speakers.ts";
 import { link, type LinkNode, newNode, type Role, roleOf } from "./link-node.ts";
@@ -32,6 +33,7 @@ export class ConversationLinks {
   /** By their question. */
   readonly #interrupts = new Map<string, LinkNode>();
   readonly #spans: ReadonlyMap<string, LinkedSpan>;
+  readonly #otherChats: LinkedConversation["otherChats"];
   readonly #spanNodes = new Map<LinkedSpan, LinkNode>();
   /** The first request in each context. */
   readonly #requests = new Map<string, LinkNode>();
@@ -40,6 +42,7 @@ export class ConversationLinks {
     const { messages, spans = [] } = conversation;
     this.#threads = new Threads(conversation);
     this.#pairs = pairsOf(messages);
+    this.#otherChats = conversation.otherChats;
     this.#spans = new Map(spans.map((span) => [`${span.contextId}@${span.sequence}`, span]));
     for (const message of messages) {
       const thread = this.#threads.of(message);
@@ -55,6 +58,11 @@ export class ConversationLinks {
       const node = nodes.length === 0 ? this.#spanNode(span) : undefined;
       if (node !== undefined) nodes.push(node);
     }
+  }
+
+  /** Returns a context of the conversation that an entry of a shared trace belongs to, unless it is this one or none. */
+  otherChatAt(contextId: string, sequence: number): string | undefined {
+    return this.#otherChats?.get(referenceText({ contextId, sequence }));
   }
 
   /** Returns the node at which a walk enters an entry: its last, or for effects the last before one of another entry. */
@@ -140,7 +148,8 @@ export class ConversationLinks {
       const node = newNode(contextId, each.sequence, startNs, "span");
       node.parts.push({ kind: "text", text: name });
       const [first] = this.#nodesAt(contextId, node.sequence);
-      const request = this.#requests.get(contextId);
+      const isOwn = this.otherChatAt(contextId, Number(each.sequence)) === undefined;
+      const request = isOwn ? this.#requests.get(contextId) : undefined;
       if (first !== undefined)
         for (const cause of first.role === "user" ? [first] : first.causes) link(node, cause);
       else if (parent !== undefined) {

@@ -42,7 +42,7 @@ export interface ReadEntry extends Finding {
 
 /** Entries that are read at the same time, which saves round trips to a database or to other nodes. */
 export const lanesMax = 10;
-export const sliceMs = 2;
+const sliceMs = 2;
 /** What a read counts as at least, so that the bound on bytes bounds the number of reads too. */
 const readBytesMin = 4096;
 

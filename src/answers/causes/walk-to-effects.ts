@@ -60,13 +60,9 @@ export async function walkToEffects(parts: EffectsParts, first: ReadEntry): Prom
     if (!(await linkTo(node.part?.effects ?? []))) return false;
     const [reference, time] = [referenceText(node), timeOf(node)];
     const required = [...new Set(wordsOf(`${reference} ${time}`))].map((word) => [word]);
-    const checked = new Set<string>();
+    const recallsAround = inference.recallFinder(reference, time);
     return await visit(required, async (candidates) => {
-      for (const { contextId } of candidates) {
-        if (checked.has(contextId)) continue;
-        checked.add(contextId);
-        if (!(await linkTo(await inference.recallsOf(contextId, reference, time)))) return false;
-      }
+      for (const candidate of candidates) if (!(await linkTo(await recallsAround(candidate)))) return false;
       return true;
     });
   }

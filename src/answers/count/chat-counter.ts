@@ -1,32 +1,25 @@
 /**
- * Counts chats by the rules of the list, one by one, and notes their agents and labels.
+ * Counts chats by the rules of the list, one by one.
  *
  * @module
  */
 
 import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
-import { rowFlags, type RowPosition } from "../../record/store/catalog-store.ts";
+import type { RowPosition } from "../../record/store/catalog-store.ts";
 import { flagsOfSummary } from "../../indexes/catalog/line.ts";
-import type { Row } from "../../readers/rows/row.ts";
 import { limits } from "../../core/limits.ts";
-import { offeredAgentsOf } from "../../readers/agents.ts";
-import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { catalogSource } from "../list/catalog-source.ts";
-import { isDuring } from "../list/chat-steps.ts";
 import { liveSource } from "../list/live-source.ts";
-import { stepsOfUser } from "../list/own-part.ts";
-import { type Question, usersOf } from "../list/question.ts";
+import type { Question } from "../list/question.ts";
 import { feedbackOfSelected } from "../list/selected-feedback.ts";
 import type { ChatSource, ListCall } from "../list/source.ts";
 import type { Chat } from "../list/chat.ts";
 import type { TextFilter } from "../list/text-filter.ts";
-import { isFailed, verdictOf } from "../list/verdict.ts";
-import { type LabelValues, OfferedLabels } from "./offered-labels.ts";
+import { verdictOf } from "../list/verdict.ts";
+import type { Choices } from "./choices.ts";
 import { type ChatGroup, type Counts, countsOf } from "./subsets.ts";
 
 const chatsPerRead = 100;
-const sampleRows = 200;
-const agentsMax = 50;
 
 interface Bounds {
   /** Of one walk. */
@@ -48,11 +41,17 @@ export class ChatCounter {
   readonly #text: TextFilter | undefined;
   readonly #bounds: Bounds;
   readonly #endMs: number;
-  /** The number of sampled rows that have each agent. */
-  readonly #agents = new Map<string, number>();
-  readonly #labels = new OfferedLabels();
+  /** Without a catalog, it gets the chats that `walk` reads. */
+  readonly #choices: Choices;
 
-  constructor(call: ListCall, view: CatalogView | undefined, text: TextFilter | undefined, isQuick: boolean) {
+  constructor(
+    call: ListCall,
+    view: CatalogView | undefined,
+    text: TextFilter | undefined,
+    isQuick: boolean,
+    choices: Choices,
+  ) {
+    this.#choices = choices;
     this.#call = call;
     this.#view = view;
     this.#text = text;
@@ -70,11 +69,7 @@ export class ChatCounter {
     do {
       await this.#call.pause();
       const batch = await source.read(cursor, chatsPerRead);
-      if (this.#view === undefined)
-        this.#noteRows(
-          batch.chats.flatMap(({ halves }) => halves),
-          question,
-        );
+      if (this.#view === undefined) this.#choices.add(batch.chats.flatMap(({ halves }) => halves));
       for (const chat of batch.chats) {
         if (groups.length >= chatsMax || (this.#text !== undefined && this.#isSpent))
           return countsOf(groups, true);
@@ -97,24 +92,6 @@ export class ChatCounter {
     return groups.filter((group) => group !== undefined);
   }
 
-  /** Returns values for the filters, the most frequent first. Without a catalog, they are those of the chats that `walk` has read. */
-  async offers(question: Question): Promise<{ agents: string[]; labels: LabelValues[] }> {
-    await this.#call.pause();
-    const query = {
-      users: usersOf(question),
-      during: question.during,
-      order: "lastMs",
-      limit: sampleRows,
-    } as const;
-    const newest = await this.#view?.rows(query);
-    this.#noteRows(newest?.rows.map(({ row }) => row) ?? [], question);
-    // A quiet environment, such as staging, may be among the failures but not among the newest chats.
-    const failed = newest?.next && (await this.#view?.rows({ ...query, flags: rowFlags.failed }));
-    for (const { row } of failed?.rows ?? []) this.#noteLabels(row, question);
-    const ranked = [...this.#agents].toSorted(([a, ofA], [b, ofB]) => ofB - ofA || (a < b ? -1 : 1));
-    return { agents: ranked.slice(0, agentsMax).map(([name]) => name), labels: this.#labels.toList() };
-  }
-
   get #isSpent(): boolean {
     return this.#call.slot.ageMs >= this.#endMs || this.#call.gaps.size >= limits.conversationsMax;
   }
@@ -134,20 +111,7 @@ export class ChatCounter {
     if (summary === undefined) return undefined;
     if (this.#text !== undefined && (await this.#text.matchIn(summary, question.user)) === undefined)
       return undefined;
-    const failed = isFailed(chat, summary, question);
     const feedback = feedbackOfSelected(chat, summary.feedback, question);
-    return { flags: flagsOfSummary({ ...summary, failed, feedback }), count: 1 };
-  }
-
-  #noteRows(rows: readonly Row[], question: Question): void {
-    for (const row of rows.filter((each) => each.steps.length > 0 && !isDuplicate(each, wholeLedger))) {
-      for (const name of offeredAgentsOf(row)) this.#agents.set(name, (this.#agents.get(name) ?? 0) + 1);
-      this.#noteLabels(row, question);
-    }
-  }
-
-  #noteLabels({ steps, users }: Row, { user, during }: Question): void {
-    if (user !== "" && !users.includes(user)) return;
-    this.#labels.add(stepsOfUser(steps, user).filter(({ timeMs }) => isDuring(timeMs, during)));
+    return { flags: flagsOfSummary({ ...summary, feedback }), count: 1 };
   }
 }

@@ -20,6 +20,7 @@ import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader, unansweredGaps } from "../scan-reader.ts";
 import { countByColumns, needsOnlyColumns } from "./by-columns.ts";
 import { ChatCounter } from "./chat-counter.ts";
+import { Choices } from "./choices.ts";
 import { countOtherEntries } from "./other-entries.ts";
 import { type Counts, subsets } from "./subsets.ts";
 
@@ -33,6 +34,7 @@ const ignored = {
   sort: "",
   byId: false,
   asTyped: false,
+  markRunning: false,
   limit: 0,
   pageToken: "",
 };
@@ -41,7 +43,7 @@ const ignored = {
 export async function countConversations(
   call: ConversationCall,
   list: ListRequest = create(ListConversationsRequestSchema),
-  isQuick = false,
+  { quick: isQuick = false, choicesOnly = false } = {},
 ): Promise<CountConversationsResponse> {
   const question = questionOf({ ...list, ...ignored });
   using reader = new ScanReader(call);
@@ -57,7 +59,23 @@ export async function countConversations(
     shortcut: { waitMs: shortWaitMs },
   });
   const text = question.words && (await TextFilter.open(listCall, question.words));
-  const counter = new ChatCounter(listCall, view, text, isQuick);
+  const choices = new Choices(question, choicesOnly);
+  const counter = new ChatCounter(listCall, view, text, isQuick || choicesOnly, choices);
+  const answerWith = async (counted: object): Promise<CountConversationsResponse> => {
+    await listCall.pause();
+    if (view !== undefined) await choices.read(view);
+    return create(CountConversationsResponseSchema, {
+      ...counted,
+      ...choices.toFields(),
+      gaps: [...listCall.gaps, ...unansweredGaps(reader)],
+      behind: rowsBehindOf(view?.behind),
+    });
+  };
+  if (choicesOnly) {
+    if (view === undefined) await counter.walk(question);
+    return await answerWith({});
+  }
+
   const byColumns = view !== undefined && needsOnlyColumns(view, question);
   const countOf = async (name: keyof Counts): Promise<Counts> => {
     const tallied = byColumns
@@ -74,11 +92,8 @@ export async function countConversations(
       const own = (await countOf(name))[name];
       if (!own.atLeast || own.count > counts[name].count) counts[name] = own;
     }
-  return create(CountConversationsResponseSchema, {
+  return await answerWith({
     ...counts,
     ...(text && { otherEntries: await countOtherEntries(listCall, text, list.prefix) }),
-    ...(await counter.offers(question)),
-    gaps: [...listCall.gaps, ...unansweredGaps(reader)],
-    behind: rowsBehindOf(view?.behind),
   });
 }

@@ -4,15 +4,12 @@
  * @module
  */
 
-import type { Entry } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { isOwnContext } from "../../core/own-contexts.ts";
 import { ConversationNames } from "../search/conversations/conversation-names.ts";
 import { entryTextOf, labelledText } from "../../indexes/search/documents/passages.ts";
 import { isSearchable } from "../../indexes/search/documents/searchable.ts";
 import { feedbackKey } from "../../readers/feedback/contexts.ts";
-import { recordOf } from "../../readers/feedback/record.ts";
-import { parseJson } from "../../readers/formats/values.ts";
 import { HitReader } from "../search/hit-reader.ts";
 import type { ListCall } from "../list/source.ts";
 import type { TextFilter } from "../list/text-filter.ts";
@@ -37,18 +34,14 @@ export async function countOtherEntries(call: ListCall, text: TextFilter, prefix
       if (names.known(contextId) !== undefined) break;
       await call.pause();
       const { entry } = (await reader.at(contextId, sequence)) ?? {};
-      if (entry === undefined || !isSearchable(entry) || isTitle(entry) || (await names.of(contextId, entry)))
-        continue;
+      // The list finds a conversation by its title and its notes.
+      if (entry === undefined || !isSearchable(entry) || entry.key === feedbackKey) continue;
+      if (await names.of(contextId, entry)) continue;
       const written = entryTextOf(entry).passages.map(labelledText).join("\n");
       if (await text.words.sentenceIn(written, call.pause)) matches.add(`${contextId}@${sequence}`);
     }
   }
   return { count: matches.size, atLeast: !text.hasLocatedAll || reader.gaps.size > 0 };
-}
-
-/** The list finds a conversation by its title. */
-function isTitle({ key, payload }: Entry): boolean {
-  return key === feedbackKey && recordOf(parseJson(payload)).title !== undefined;
 }
 
 function* sequencesIn(ranges: readonly { from: number; through: number }[]): Generator<number, void> {

@@ -27,12 +27,14 @@ import type { Searcher } from "../search/searcher.ts";
 import type { Selection } from "../../indexes/search/selection.ts";
 import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
+import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { listConversations } from "../list.ts";
 import { outlinePort } from "../../readers/read-context.ts";
 import { type ConversationCall, conversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
 import { stateIn } from "./model/reads.ts";
+import { indexOfChatLogs, segmentNamedBy } from "./look-ups/chat-logs.ts";
 import { duplicatesOf } from "./look-ups/duplicates.ts";
 import type { LinkParts } from "./links/link-recorder.ts";
 import { ServerChatLinks } from "./links/server-links.ts";
@@ -178,6 +180,24 @@ export class ServerErasurePort implements ErasurePort {
   async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
     const index = this.#entries.indexOfRecords(user, await this.attributeNames());
     yield* this.#scan({ ...this.call, index }, { prefix, where: { key: recordKeys } });
+  }
+
+  async *logsNaming(chatId: string, serviceId: string): AsyncGenerator<FoundEntry, void> {
+    for await (const [segment, found] of this.logsBySegment([chatId], serviceId))
+      if (segment === conversationSegmentOf(chatId)) yield found;
+  }
+
+  /** Yields the log records of a service that name one of the chats, among others, each with the segment that it names. */
+  protected async *logsBySegment(
+    chatIds: readonly string[],
+    serviceId: string,
+  ): AsyncGenerator<[string | undefined, FoundEntry], void> {
+    const names = await this.attributeNames();
+    const selected = { context: serviceId, key: "log" };
+    const call = this.#callFor(selected);
+    const index = call.index && indexOfChatLogs(call.index, names, chatIds);
+    for await (const found of this.#scan({ ...call, index }, selected))
+      yield [await segmentNamedBy(names, found), found];
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {

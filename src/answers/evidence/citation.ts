@@ -7,7 +7,7 @@
 import { fileLimits } from "./file.ts";
 import type { Disclosed } from "./open.ts";
 import { type Place, placeText, type Reading, textsOf, withTexts } from "./reading.ts";
-import { ContextValues, isContainer, parsedJson, type Step, valueText } from "./values.ts";
+import { ContextValues, isContainer, parsedJson, type Step, valueText, writtenText } from "./values.ts";
 
 /** One whole value of an entry. */
 export interface Quote extends Place {
@@ -19,6 +19,8 @@ export type Citation =
   | { readonly words: string }
   /** One value, or the chunks of a stream or blocks of a message, with one of {@link separators} between them. */
   | { readonly quotes: readonly Quote[]; readonly between: string }
+  /** One value whose numbers are spelled as in the entry, where `quotes` would spell them in another way. Since page 4. */
+  | { readonly written: Quote }
   /** The UTF-16 units of a string from `range[0]` to before `range[1]`. */
   | { readonly excerpt: Quote; readonly range: readonly [number, number] }
   /** A string with the base64 of a file, in either alphabet, as a `data:` URL. */
@@ -51,8 +53,9 @@ export function resolveCitations(
     const pieces: string[] = [];
     for (const quote of quotesOf(citation)) {
       const value = values.get(quote);
-      if (value === undefined || (typeof value !== "string" && !("quotes" in citation))) return undefined;
-      const piece = valueText(value);
+      const needsString = "excerpt" in citation || "file" in citation;
+      if (value === undefined || (needsString && typeof value !== "string")) return undefined;
+      const piece = "written" in citation ? writtenText(value) : valueText(value);
       const length = "range" in citation ? Math.abs(citation.range[1] - citation.range[0]) : piece.length;
       if ((room[kind === "file" ? "attached" : "shown"] -= length) < 0) return undefined;
       pieces.push(piece);
@@ -64,14 +67,16 @@ export function resolveCitations(
   return withTexts(cited, texts);
 }
 
-function quotesOf(citation: Citation): readonly Quote[] {
+export function quotesOf(citation: Citation): readonly Quote[] {
   if ("words" in citation) return [];
+  if ("written" in citation) return [citation.written];
   return "quotes" in citation ? citation.quotes : ["excerpt" in citation ? citation.excerpt : citation.file];
 }
 
 function textOf(citation: Citation, pieces: readonly string[]): string | undefined {
   const [first = ""] = pieces;
   if ("words" in citation) return citation.words;
+  if ("written" in citation) return first;
   if ("quotes" in citation)
     return separators.includes(citation.between) ? pieces.join(citation.between) : undefined;
   if ("file" in citation)

@@ -24,6 +24,12 @@ interface Wanted extends PlacedText {
   citation?: Citation | undefined;
 }
 
+interface Found {
+  readonly quote: Quote;
+  /** True if only a citation of the form `written` gives the text. */
+  readonly isWritten: boolean;
+}
+
 type Values = AsyncIterable<readonly [Place, unknown]>;
 
 export async function citedReading(
@@ -83,13 +89,14 @@ async function citeWhole(texts: readonly Wanted[], values: Values): Promise<void
   const quotes = await quotesOf(
     forms.map((own) => own.map(({ value }) => value)),
     values,
+    true,
   );
   for (const [at, wanted] of texts.entries())
     for (const { value, mediaType } of forms[at] ?? []) {
-      const quote = quotes.get(value);
-      if (quote !== undefined)
-        wanted.citation ??=
-          mediaType === undefined ? { quotes: [quote], between: "" } : { file: quote, mediaType };
+      const { quote, isWritten } = quotes.get(value) ?? {};
+      if (quote === undefined) continue;
+      if (mediaType !== undefined) wanted.citation ??= { file: quote, mediaType };
+      wanted.citation ??= isWritten === true ? { written: quote } : { quotes: [quote], between: "" };
     }
 }
 
@@ -100,8 +107,9 @@ async function citeDerived(derived: ReadonlyMap<Wanted, Derivation>, values: Val
   const quotes = await quotesOf(
     Array.from(pieces, (piece) => [piece]),
     values,
+    false,
   );
-  const quoteOf = (piece: string): Quote => quotes.get(piece) as Quote;
+  const quoteOf = (piece: string): Quote => (quotes.get(piece) as Found).quote;
   for (const [wanted, derivation] of derived)
     wanted.citation =
       "range" in derivation
@@ -110,14 +118,19 @@ async function citeDerived(derived: ReadonlyMap<Wanted, Derivation>, values: Val
 }
 
 /** Returns the first place of each text among the values. Stops once it has found one text of each list. */
-async function quotesOf(lists: readonly (readonly string[])[], values: Values): Promise<Map<string, Quote>> {
-  const quotes = new Map<string, Quote>();
+async function quotesOf(
+  lists: readonly (readonly string[])[],
+  values: Values,
+  takesWritten: boolean,
+): Promise<Map<string, Found>> {
+  const quotes = new Map<string, Found>();
   if (lists.length === 0) return quotes;
   const find = finderOf(new Set(lists.flat()));
   let settled = 0;
   for await (const [place, root] of values) {
-    find(root, (text, path) => {
-      if (!quotes.has(text)) quotes.set(text, { ...place, path: [...path] });
+    find(root, (text, path, isWritten) => {
+      if (!quotes.has(text) && (takesWritten || !isWritten))
+        quotes.set(text, { quote: { ...place, path: [...path] }, isWritten });
     });
     while (lists[settled]?.some((text) => quotes.has(text))) settled += 1;
     if (settled === lists.length) break;

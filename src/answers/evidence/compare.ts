@@ -51,15 +51,20 @@ export async function readToday(
   }
 }
 
-/** A page of version 1 has no `cited`. */
-export function compare(reading: Reading, cited: Reading<Citation> | undefined, today: Today): Comparison {
+/** `version` is that of the file's page. A page of version 1 has no `cited`. */
+export function compare(
+  reading: Reading,
+  cited: Reading<Citation> | undefined,
+  today: Today,
+  version: number,
+): Comparison {
   if (today.reading === undefined) return { differences: [today.failure], onlyAdds: false };
   const [differ, isExtended] =
     reading.extract === undefined
       ? [differencesOf, isExtendedBy]
       : [extractDifferencesOf, isExtractExtendedBy];
   if (differ(reading, today.reading).length === 0) return agreement;
-  const [listed, found] = withSameSpellings(reading, cited, today);
+  const [listed, found] = withSameSpellings(reading, cited, today, version);
   const differences = differ(listed, found);
   if (differences.length === 0 || differ(listed, withWholeAnswers(found)).length === 0) return agreement;
   if (isExtended(listed, found)) return { differences, onlyAdds: true };

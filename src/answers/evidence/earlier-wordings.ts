@@ -8,7 +8,7 @@ import type { Disclosed } from "./open.ts";
 import { loadedValueAt } from "./payloads.ts";
 import type { DisclosedOptions, ReadDisclosed } from "./read-disclosed.ts";
 import { isQuotation, type Place, placeText, textsOf } from "./reading.ts";
-import { ContextValues, finderOf } from "./values.ts";
+import { ContextValues, copyFinderOf } from "./values.ts";
 
 /** Returns the entries of `disclosed` with a text that `whole` has only in earlier wordings, and does not show. */
 export async function entriesWithWordings(
@@ -22,7 +22,7 @@ export async function entriesWithWordings(
   if (hidden.length === 0) return [];
   // A text that was joined from several values is found at least where it was read.
   const origins = new Set(hidden.map(placeText));
-  const find = finderOf(new Set(hidden.map(({ text }) => text)));
+  const find = copyFinderOf(hidden.map(({ text }) => text));
   const places: Place[] = [];
   for (const [contextId, entries] of disclosed) {
     const values = new ContextValues(entries);

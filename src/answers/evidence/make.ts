@@ -78,7 +78,7 @@ export async function proveConversation(
   const keys = [...new Set([...file.contexts, file].flatMap((signed) => signed.keys))];
   // The server has made the reading, so it is verified like any answer.
   const { reading, cited, contexts } = await openSealed(file, { keys, hasher: options.hasher });
-  if (!compare(reading, cited, await readToday(contexts, reading)).onlyAdds)
+  if (!compare(reading, cited, await readToday(contexts, reading), file.version).onlyAdds)
     throw new Error(
       "this version reads the conversation differently than the server; use the version of the server",
     );

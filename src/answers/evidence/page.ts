@@ -16,6 +16,7 @@ import {
   privateKinds,
   type Reading,
   type ReadingMember,
+  textsOf,
   withheldMessagesOf,
 } from "./reading.ts";
 import { quoted, timeOf, transcriptOf } from "./transcript.ts";
@@ -49,6 +50,7 @@ export function pageVersionOf({
   extract,
 }: Reading<unknown>): number {
   if ((trees ?? extract?.private) !== undefined) return 4;
+  if (textsOf(messages).some(({ text }) => "written" in Object(text))) return 4;
   if ((attributeNames ?? namesSeal) !== undefined) return 3;
   const laterMarks = ["history", "example", ...endingMarks];
   return messages.some(({ marks }) => marks.some((mark) => laterMarks.includes(mark))) ? 3 : 2;

@@ -63,6 +63,7 @@ export function formatReading({ version, reading }: VersionedReading): string {
   const citation = (text: Citation): object => {
     if ("words" in text) return { words: text.words };
     if ("quotes" in text) return { quotes: text.quotes.map(quote), between: text.between || undefined };
+    if ("written" in text) return { written: quote(text.written) };
     if ("file" in text) return { file: quote(text.file), mediaType: text.mediaType };
     return { excerpt: quote(text.excerpt), range: text.range };
   };
@@ -117,8 +118,18 @@ export function parseReading(text: string): VersionedReading | undefined {
     ...place(asList(value)),
     path: asList(value).slice(2).map(stepOf),
   });
-  const citation = ({ words, quotes, between, file, mediaType, excerpt, range }: Fields): Citation => {
+  const citation = ({
+    words,
+    quotes,
+    between,
+    written,
+    file,
+    mediaType,
+    excerpt,
+    range,
+  }: Fields): Citation => {
     if (quotes !== undefined) return { quotes: asList(quotes).map(quote), between: stringOf(between) };
+    if (written !== undefined) return { written: quote(written) };
     if (file !== undefined) return { file: quote(file), mediaType: stringOf(mediaType) };
     return excerpt === undefined
       ? { words: stringOf(words) }

@@ -7,7 +7,7 @@
 
 import { digitsOf, parseWrittenNumbers } from "../../core/exact-json.ts";
 import { scanJson } from "../../core/json-scan.ts";
-import type { Citation } from "./citation.ts";
+import { type Citation, quotesOf } from "./citation.ts";
 import type { Disclosed } from "./open.ts";
 import {
   type PlacedText,
@@ -17,8 +17,10 @@ import {
   textsOf,
   withTexts,
 } from "./reading.ts";
-import { ContextValues, isContainer, parsedJson, walk } from "./values.ts";
+import { compactText, ContextValues, isContainer, parsedJson, walk } from "./values.ts";
 
+/** From this version on, a page has the digits of each number as they are stored. */
+const firstExactPage = 4;
 /** In other kinds of parts, `1.10`, a time or JSON is somebody's wording. */
 const valueKinds: ReadonlySet<string> = new Set(["call", "result", "data"]);
 const time = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
@@ -31,24 +33,34 @@ export function withSameSpellings(
   listed: Reading,
   cited: Reading<Citation> | undefined,
   today: { readonly reading: Reading; readonly disclosed: Disclosed },
+  version: number,
 ): [listed: Reading, today: Reading] {
+  const isExact = version >= firstExactPage;
   const found = [...textsOf(today.reading.messages)];
   const strings = storedStringsAmong(
-    found.filter((each) => valueKeyOf(each) !== undefined && !isArguments(each)),
+    found.filter(({ kind }) => valueKinds.has(kind)),
     today.disclosed,
   );
   const spellings = new Map<string, string>();
   const todays = found.map((each) => {
-    const key = strings.has(each) ? undefined : valueKeyOf(each);
+    const key = strings.has(each) && !isArguments(each) ? undefined : valueKeyOf(each, isExact);
     return key === undefined ? each.text : spellings.getOrInsert(key, each.text);
   });
   const exactKeyOf = (each: PlacedText): string => `${placeText(each)} ${each.kind} ${each.text}`;
   const derived = new Map(found.map((each, at) => [exactKeyOf(each), todays[at]]));
+  const traces = tracesIn(today.disclosed);
+  // Earlier readers have parsed the JSON in the strings of spans and in the markup of Open WebUI, and have written it again.
+  const rewritten = new Map<string, string | undefined>();
+  for (const [at, each] of isExact ? [] : found.entries())
+    if (traces.has(each.contextId) || !strings.has(each))
+      rewritten.getOrInsert(exactKeyOf({ ...each, text: compactText(each.text) }), todays[at]);
   const citations = Array.from(textsOf(cited?.messages ?? []), ({ text }) => text);
   const own = Array.from(textsOf(listed.messages), (each, at) => {
     const citation = citations[at];
-    const key = citation === undefined || quotesValue(each, citation) ? valueKeyOf(each) : undefined;
-    return derived.get(exactKeyOf(each)) ?? (key && spellings.get(key)) ?? each.text;
+    const key = citation === undefined || quotesValue(each, citation) ? valueKeyOf(each, isExact) : undefined;
+    const wasParsed = citation === undefined || mayBeParsed(each, citation, traces.has(each.contextId));
+    const known = derived.get(exactKeyOf(each)) ?? (wasParsed ? rewritten.get(exactKeyOf(each)) : undefined);
+    return known ?? (key && spellings.get(key)) ?? each.text;
   });
   return [withTexts(listed, own), withTexts(today.reading, todays)];
 }
@@ -69,6 +81,12 @@ export function withWholeAnswers(reading: Reading): Reading {
   return { ...reading, messages };
 }
 
+function tracesIn(disclosed: Disclosed): Set<string> {
+  const hasSpans = (id: string): boolean =>
+    disclosed.get(id)?.some(({ key }) => key === "span" || key === "log") === true;
+  return new Set(disclosed.keys().filter(hasSpans));
+}
+
 /** Returns the texts that their own entries have as strings. */
 function storedStringsAmong(texts: readonly PlacedText[], disclosed: Disclosed): Set<PlacedText> {
   const contexts = new Map(Array.from(disclosed, ([id, entries]) => [id, new ContextValues(entries)]));
@@ -86,27 +104,34 @@ function isArguments({ kind, text }: PlacedText): boolean {
   return kind === "call" && isContainer(parsedJson(text));
 }
 
+/** No value of an entry has the JSON in markup. An extraction shows the arguments of its call as the answer. */
+function mayBeParsed({ kind }: PlacedText, citation: Citation, isTraced: boolean): boolean {
+  if (valueKinds.has(kind)) return isTraced || "words" in citation;
+  const steps = quotesOf(citation).flatMap(({ path }) => path);
+  return isTraced && steps.some((step) => /arguments$|^(?:args|input)$/.test(String(step)));
+}
+
 /** Tells if a text is a whole value of its own entry, and no string that was parsed. Arguments may be cited where they are repeated. */
 function quotesValue(placed: PlacedText, citation: Citation): boolean {
-  const [quote, ...others] = "quotes" in citation ? citation.quotes : [];
+  const [quote, ...others] = "quotes" in citation || "written" in citation ? quotesOf(citation) : [];
   if (quote === undefined || others.length > 0) return false;
-  if (isArguments(placed) && JSON.stringify(parsedJson(placed.text)) === placed.text) return true;
+  if (isArguments(placed) && compactText(placed.text) === placed.text) return true;
   return placeText(quote) === placeText(placed) && quote.path.at(-1) !== null;
 }
 
 /** Equal for all spellings of a value in one entry; undefined for a text that is no value, such as JSON with a member twice. */
-function valueKeyOf(placed: PlacedText): string | undefined {
+function valueKeyOf(placed: PlacedText, isExact: boolean): string | undefined {
   const { kind, text } = placed;
   if (!valueKinds.has(kind)) return undefined;
   const head = `${placeText(placed)} ${kind}`;
   if (parsedJson(text) === undefined) return time.test(text) ? `${head} ${timeKeyOf(text)}` : undefined;
-  const json = JSON.stringify(parseWrittenNumbers(text), (_, value) => plainOf(value));
+  const json = JSON.stringify(parseWrittenNumbers(text), (_, value) => plainOf(value, isExact));
   return scanJson(json, Infinity).values === scanJson(text, Infinity).values ? `${head} ${json}` : undefined;
 }
 
-function plainOf(value: unknown): unknown {
+function plainOf(value: unknown, isExact: boolean): unknown {
   const digits = typeof value === "number" ? String(value) : digitsOf(value);
-  if (digits !== undefined) return `number ${numberKeyOf(digits)}`;
+  if (digits !== undefined) return `number ${isExact ? digits : numberKeyOf(digits)}`;
   if (typeof value === "string") return `string ${timeKeyOf(value)}`;
   if (!isContainer(value) || Array.isArray(value)) return value;
   return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));

@@ -7,12 +7,13 @@
 
 import { joinBytes, partListType } from "../../client/split-value.ts";
 import { firstIndexWhere } from "../../core/bisect.ts";
-import { digitsOf, parseExactJson } from "../../core/exact-json.ts";
+import { digitsOf, parseExactJson, parseWrittenNumbers } from "../../core/exact-json.ts";
 import { scanJson } from "../../core/json-scan.ts";
 import { unpackValue } from "../../core/msgpack-value.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { textIfUtf8 } from "../../core/utf8.ts";
+import { mayHaveSpellings } from "../../core/written-numbers.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { isPartEntry } from "../../readers/formats/split-value.ts";
 
@@ -96,8 +97,9 @@ function isList({ metadata }: Entry): boolean {
 
 /** Returns undefined for text that is no JSON, or is past a limit. */
 export function parsedJson(text: string): unknown {
-  return unlessThrown(() =>
-    scanJson(text, bounds.depthMax).values > bounds.valuesMax ? undefined : parseExactJson(` ${text}`),
+  const parse = mayHaveSpellings(text) ? parseWrittenNumbers : JSON.parse;
+  return unlessThrown((): unknown =>
+    scanJson(text, bounds.depthMax).values > bounds.valuesMax ? undefined : parse(text),
   );
 }
 
@@ -111,9 +113,22 @@ export function isContainer(value: unknown): value is object {
   return typeof value === "object" && value !== null && digitsOf(value) === undefined;
 }
 
-/** Returns a string as it is, and any other value as compact JSON. */
-export function valueText(value: unknown): string {
+/** Returns a string as it is, and any other value as compact JSON with its numbers as they are written. */
+export function writtenText(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** As {@link writtenText}, with the shortest spelling of each double: `19.9` for `19.90`. Long integers keep their digits. */
+export function valueText(value: unknown): string {
+  const text = writtenText(value);
+  return typeof value !== "string" && mayHaveSpellings(text)
+    ? JSON.stringify(parseExactJson(` ${text}`))
+    : text;
+}
+
+/** Returns the {@link valueText} of the JSON in a text; any other text as it is. */
+export function compactText(text: string): string {
+  return valueText(embeddedIn(text) ?? text);
 }
 
 /** Visits all values, also those of JSON in strings. Returns the weight of `root`. */
@@ -151,16 +166,22 @@ export function walkScalars(root: unknown, visit: (value: unknown, path: readonl
   });
 }
 
-/** Returns a search for the values whose {@link valueText} is one of `texts`. Its work is proportional to the searched value. */
+/** Returns a search for the values whose {@link writtenText} or {@link valueText} is one of `texts`. Its work is proportional to the searched value. */
 export function finderOf(
   texts: ReadonlySet<string>,
-): (root: unknown, onFound: (text: string, path: readonly Step[]) => void) => void {
+): (root: unknown, onFound: (text: string, path: readonly Step[], isWritten: boolean) => void) => void {
   const weights = new Set(Array.from(texts, (text) => walk(embeddedIn(text), () => {})));
   return (root, onFound) => {
     walk(root, (value, path, weight) => {
       if (isContainer(value) && !weights.has(weight)) return;
-      const text = valueText(value);
-      if (texts.has(text)) onFound(text, path);
+      const [text, written] = [valueText(value), writtenText(value)];
+      if (texts.has(text)) onFound(text, path, false);
+      if (written !== text && texts.has(written)) onFound(written, path, true);
     });
   };
+}
+
+/** Like {@link finderOf}, also for the other spellings of JSON. */
+export function copyFinderOf(texts: readonly string[]): ReturnType<typeof finderOf> {
+  return finderOf(new Set([...texts, ...texts.map(compactText)]));
 }

@@ -136,7 +136,7 @@ function findingsOfSealed(
   const own = { reading: file.isExtract ? listed : (today.reading ?? listed), missing: listed.missing };
   if (file.page !== pageOf({ reading: listed, contexts }, file.version))
     return { ...own, page: "differs", differences: [], isDisputed: false };
-  const { differences, onlyAdds } = compare(listed, cited, today);
+  const { differences, onlyAdds } = compare(listed, cited, today, file.version);
   return { ...own, page: "same", differences, isDisputed: !onlyAdds };
 }
 
@@ -162,7 +162,7 @@ async function findingsOfUnsealed(
   const listed = cited && resolveCitations(cited, disclosedOf(contexts), file.page.length);
   if (listed === undefined || file.page !== pageOf({ reading: listed, contexts }, file.version))
     return findingsOfEdited(contexts, today);
-  const { differences } = compare(listed, cited, today);
+  const { differences } = compare(listed, cited, today, file.version);
   const reading = today.reading ?? unreadOf(contexts);
   return { page: "same", reading, missing: listed.missing, differences, isDisputed: differences.length > 0 };
 }
@@ -178,7 +178,7 @@ async function findingsOfPage1(
   const drawn = file.reading === undefined ? await drawPage1(signed, hasher) : undefined;
   const today = await readToday(contexts, {});
   if (drawn?.page !== file.page) return findingsOfEdited(contexts, today);
-  const { differences } = compare(drawn.reading, undefined, today);
+  const { differences } = compare(drawn.reading, undefined, today, file.version);
   const reading = today.reading ?? drawn.reading;
   return { page: "same", reading, missing: drawn.reading.missing, differences, isDisputed: false };
 }

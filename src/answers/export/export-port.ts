@@ -83,6 +83,10 @@ export class ExportPort extends ServerErasurePort {
     return patientScan(this.signal, () => super.recordsOf(user, prefix), placeOf);
   }
 
+  override logsNaming(chatId: string, serviceId: string): AsyncGenerator<FoundEntry, void> {
+    return patientScan(this.signal, () => super.logsNaming(chatId, serviceId), placeOf);
+  }
+
   override labelled(labels: readonly string[]): AsyncGenerator<string, void> {
     return patientScan(this.signal, () => super.labelled(labels), String);
   }

@@ -5,6 +5,7 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
+import { parseExactJson } from "../../core/exact-json.ts";
 import { isJsonObject } from "../../core/json-values.ts";
 import { type Labels, valuesOfLabel } from "../../core/labels.ts";
 import type { InputChangesSchema } from "../../gen/converge/ledger/v1/inputs_pb.ts";
@@ -90,6 +91,7 @@ function isSameJson(one: string, other: string): boolean {
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value;
   return (
-    one === other || JSON.stringify(JSON.parse(one), sorted) === JSON.stringify(JSON.parse(other), sorted)
+    one === other ||
+    JSON.stringify(parseExactJson(` ${one}`), sorted) === JSON.stringify(parseExactJson(` ${other}`), sorted)
   );
 }

@@ -12,14 +12,15 @@ import { Targets } from "../../readers/feedback/targets.ts";
 import type { Step } from "../../readers/steps.ts";
 import { failsConversation } from "../../readers/summary.ts";
 import { modelTestOf } from "../../readers/model-names.ts";
-import { isDuring, isWantedCall } from "../list/chat-steps.ts";
+import { isWantedCall } from "../list/chat-steps.ts";
+import { isDuring } from "../steps/chat-selection.ts";
 import type { Question } from "../list/question.ts";
 import { type ChatAnswers, isAnswer } from "./chat-answers.ts";
 
 /** The filters of a list that select among the answers of one conversation. */
 export type AnswerFilters = Pick<
   Question,
-  "feedback" | "failed" | "tool" | "model" | "error" | "finish" | "labels" | "user" | "during"
+  "feedback" | "failed" | "tool" | "model" | "error" | "stepKind" | "finish" | "labels" | "user" | "during"
 >;
 
 export interface Flagged {

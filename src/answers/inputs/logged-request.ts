@@ -6,8 +6,11 @@
 
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
 import type { ConversationPort, PlacedMessage } from "../../readers/conversation.ts";
-import { requestOf } from "../../readers/formats/otel/message-lists.ts";
+import { messageOf } from "../../readers/formats/message-of.ts";
+import { type MessageList, requestOf } from "../../readers/formats/otel/message-lists.ts";
 import { parseJson } from "../../readers/formats/values.ts";
+import type { Message } from "../../readers/message.ts";
+import { isChatBody } from "./chat-form.ts";
 import { continuesAtProvider, parametersIn } from "./parameters.ts";
 import { isWholeBody, toolListsIn } from "./request-body.ts";
 import { heldByProvider, type Request, splitInstructions } from "./request.ts";
@@ -51,7 +54,11 @@ function requestIn(
   record: Request["record"],
   caveats: readonly string[],
 ): Request | undefined {
-  const { messages, caveat } = requestOf(body);
+  const items = body["messages"] ?? body["contents"] ?? body["input"];
+  // No tracer has changed the texts of such a body.
+  const { messages, caveat }: MessageList = isChatBody(body)
+    ? { messages: asList(items).map(chatMessageIn) }
+    : requestOf(body);
   if (caveat !== undefined || (messages.at(-1)?.role ?? "assistant") === "assistant") return undefined;
   const lists = toolListsIn(body);
   const tools = fullestTools(lists.map(toolsIn));
@@ -64,5 +71,10 @@ function requestIn(
     areToolsKnown: tools !== undefined || lists.length === 0,
     unknownHistory: continuesAtProvider([body]) ? heldByProvider : undefined,
     caveats,
+    recorded: { messages, lists: [items], body },
   };
+}
+
+function chatMessageIn(item: unknown): Message {
+  return messageOf(item) ?? { role: String(asObject(item)["role"]), parts: [] };
 }

@@ -24,6 +24,7 @@ import { ratesFor } from "../../readers/prices/tariff.ts";
 import { wireMessage } from "../../readers/transcript.ts";
 import { turnOf } from "../../readers/turns.ts";
 import { type Address, ChatAnswers, isAnswer } from "./chat-answers.ts";
+import { chatFormOf } from "./chat-form.ts";
 import { type CostTerm, costTermsOf } from "./cost-terms.ts";
 import { documentsOf } from "./documents.ts";
 import { findRequest, originalOf } from "./find-request.ts";
@@ -118,6 +119,12 @@ export class ChatInputs {
         `the price lacks a rate for ${wired.spend.missingRates.join(", ")}, so the standard rates are used`,
       );
     const documents = documentsOf(answers.turnBefore(called), called.agent, request);
+    const model = request.model ?? wired.model;
+    // An answer that calls a tool proves that the record has left the tools out.
+    const toolsKnown =
+      request.areToolsKnown &&
+      (request.tools.length > 0 || !called.parts.some(({ kind }) => kind === "call"));
+    const form = request.recorded && chatFormOf(request, request.recorded, model, toolsKnown);
     return create(ModelInputSchema, {
       ...further,
       conversationId: answers.chat.id,
@@ -125,7 +132,7 @@ export class ChatInputs {
       labels: [...(answer.labels ?? [])],
       missing: request.missing,
       record: request.record,
-      model: request.model ?? wired.model,
+      model,
       parameters: Array.from(request.parameters, ([name, value]) => ({ name, value })),
       instructions: request.instructions,
       messages: request.messages.map(({ role, parts }) => ({
@@ -137,12 +144,11 @@ export class ChatInputs {
         retrieval: answers.addressOf(document.retrieval),
       })),
       tools: [...request.tools],
-      // An answer that calls a tool proves that the record has left the tools out.
-      toolsKnown:
-        request.areToolsKnown &&
-        (request.tools.length > 0 || !called.parts.some(({ kind }) => kind === "call")),
+      toolsKnown,
       costTerms: this.#costTermsOf(called),
       caveats,
+      request: form?.json ?? "",
+      requestCaveats: [...(form?.caveats ?? [])],
     });
   }
 

@@ -5,18 +5,15 @@
  */
 
 import { asObject, type JsonObject } from "../../core/json-values.ts";
+import { asWritten } from "../../core/written-numbers.ts";
 import { decoded } from "../../readers/formats/otel/attributes.ts";
 
+/** It keeps its name, because some models refuse `max_tokens`. */
+const openAiLimit = "max_completion_tokens";
 /** In the order in which they are shown, each with the names of other providers. */
 const known: Readonly<Record<string, readonly string[]>> = {
   temperature: [],
-  max_tokens: [
-    "max_completion_tokens",
-    "max_output_tokens",
-    "max_new_tokens",
-    "max_tokens_to_sample",
-    "num_predict",
-  ],
+  max_tokens: [openAiLimit, "max_output_tokens", "max_new_tokens", "max_tokens_to_sample", "num_predict"],
   top_p: [],
   top_k: [],
   min_p: [],
@@ -67,16 +64,27 @@ const scalar = /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?)$/;
 
 /** The first holder that has a parameter counts. */
 export function parametersIn(holders: readonly JsonObject[]): Map<string, string> {
-  const found = new Map<string, string>();
+  const found = new Map<string, [name: string, json: string]>();
   for (const holder of holders.flatMap(withNests))
-    for (const [written, value] of Object.entries(holder)) {
+    for (const [written, value] of Object.entries(asWritten(holder))) {
       const name = names.get(snakeCase(written));
       if (name === undefined || found.has(name) || value === undefined) continue;
-      const json = typeof value === "string" && scalar.test(value) ? value : JSON.stringify(decoded(value));
-      if (!unset.test(json)) found.set(name, json);
+      // In a provider's own form, a string is one.
+      const json = "messages" in holder ? JSON.stringify(value) : jsonOfAttribute(value);
+      if (!unset.test(json)) found.set(name, [snakeCase(written) === openAiLimit ? openAiLimit : name, json]);
     }
-  const order = Object.keys(known);
-  return new Map([...found].sort(([one], [other]) => order.indexOf(one) - order.indexOf(other)));
+  return new Map(
+    Object.keys(known).flatMap((name) => (found.has(name) ? [found.get(name) as [string, string]] : [])),
+  );
+}
+
+function jsonOfAttribute(value: unknown): string {
+  return typeof value === "string" && scalar.test(value) ? value : JSON.stringify(decoded(value));
+}
+
+/** Tells if {@link parametersIn} reads a member of this name. */
+export function isParameter(name: string): boolean {
+  return names.has(snakeCase(name)) || nests.includes(name);
 }
 
 export function withNests(holder: JsonObject): JsonObject[] {

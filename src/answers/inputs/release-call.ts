@@ -43,7 +43,7 @@ export async function releaseCallOf(
   const request = await findRequest(port, answers, answer);
   if (!isWhole(request)) return undefined;
   return {
-    request: { ...request, messages: [] },
+    request: { ...request, messages: [], recorded: undefined },
     model: answers.stepOf(answer)?.model,
     labels,
     tracePrefix,

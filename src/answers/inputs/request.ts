@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { JsonObject } from "../../core/json-values.ts";
 import type { Message } from "../../readers/message.ts";
 import type { Tool } from "./tools.ts";
 
@@ -32,6 +33,17 @@ export interface Request {
   /** Why the messages do not tell how much of the chat the model has seen. */
   readonly unknownHistory?: string | undefined;
   readonly caveats: readonly string[];
+  /** Missing if the messages are. */
+  readonly recorded?: Recorded | undefined;
+}
+
+export interface Recorded {
+  /** With the instructions. */
+  readonly messages: readonly Message[];
+  /** The lists that the messages may have been read from, the likeliest first. */
+  readonly lists: readonly unknown[];
+  /** The body of the request to the provider, or else an object with its parameters. */
+  readonly body: JsonObject;
 }
 
 export const heldByProvider = "the provider holds the earlier messages";

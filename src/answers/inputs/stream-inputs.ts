@@ -63,6 +63,6 @@ export async function* streamInputs(
 }
 
 function filtersOf(list: ListConversationsRequest): AnswerFilters {
-  const { feedback, failed, tool, model, error, finish, labels, user, during } = questionOf(list);
-  return { feedback, failed, tool, model, error, finish, labels, user, during };
+  const { feedback, failed, tool, model, error, stepKind, finish, labels, user, during } = questionOf(list);
+  return { feedback, failed, tool, model, error, stepKind, finish, labels, user, during };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { asList, asObject, firstText, isJsonObject } from "../../core/json-values.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
 import { decoded } from "../../readers/formats/otel/attributes.ts";
 
 export interface Tool {
@@ -12,6 +12,10 @@ export interface Tool {
   readonly description: string;
   /** As JSON; empty if the record has none. */
   readonly schema: string;
+  /** As JSON, in the form of Chat Completions. Missing for a provider's own tool. */
+  readonly chatForm?: string;
+  /** What that form lacks. */
+  readonly lost?: string;
 }
 
 const schemaNames = [
@@ -52,18 +56,45 @@ function definitionsIn(item: unknown): readonly unknown[] {
 
 function toolOf(definition: unknown): Tool | undefined {
   if (typeof definition === "string")
-    return /^[\w.:/-]+$/.test(definition) ? { name: definition, description: "", schema: "" } : undefined;
+    return /^[\w.:/-]+$/.test(definition) ? toolOf({ name: definition }) : undefined;
   const outer = asObject(definition);
   const fields = [outer["function"], outer["toolSpec"], outer["custom"]].find(isJsonObject) ?? outer;
   // A provider's own tool has only a type, or is the only member.
   const [only, ...others] = Object.keys(outer);
   const name = firstText(fields["name"], outer["server_label"], outer["type"], others.length === 0 && only);
   if (name === undefined) return undefined;
-  const schema = asObject(schemaNames.map((each) => decoded(fields[each])).find(isJsonObject));
+  const found = schemaNames.map((each) => decoded(fields[each])).find(isJsonObject);
+  // Bedrock wraps the schema once more.
+  const schema = found?.["json"] ?? found;
+  const chatForm = chatToolOf(outer, fields, schema);
+  const hasCache = chatForm !== outer && "cache_control" in outer;
   return {
     name,
     description: firstText(fields["description"]) ?? "",
-    // Bedrock wraps the schema once more.
-    schema: Object.keys(schema).length === 0 ? "" : JSON.stringify(schema["json"] ?? schema),
+    schema: Object.keys(found ?? {}).length === 0 ? "" : JSON.stringify(schema),
+    ...(chatForm === undefined
+      ? { lost: `the provider's tool ${name}` }
+      : { chatForm: JSON.stringify(chatForm) }),
+    ...(hasCache && { lost: "cache_control" }),
   };
+}
+
+function chatToolOf(outer: JsonObject, fields: JsonObject, parameters: unknown): JsonObject | undefined {
+  const { type = "function" } = outer;
+  const { name, description, strict, format } = fields;
+  if (
+    typeof type === "string" &&
+    outer[type] === fields &&
+    fields["parameters"] === parameters &&
+    "type" in outer
+  )
+    return outer;
+  if (name === undefined) return undefined;
+  const head = { name, description: firstText(description) };
+  if (type === "function" || parameters !== undefined)
+    return { type: "function", function: { ...head, parameters, strict: strict ?? undefined } };
+  if (type !== "custom") return undefined;
+  // The Responses API has the members of a grammar beside its type.
+  const { type: kind, ...grammar } = asObject(format);
+  return { type, custom: { ...head, format: kind === "grammar" ? { type: kind, grammar } : format } };
 }

@@ -5,6 +5,7 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
+import { asWritten } from "../../core/written-numbers.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import {
   decoded,
@@ -20,7 +21,8 @@ import { parsedRepr, printedValueOf } from "../../readers/formats/otel/python-re
 import { listedMessagesOf } from "../../readers/formats/otel/recorded-messages.ts";
 import { argumentsIn } from "../../readers/formats/otel/run-contents.ts";
 import type { Side } from "../../readers/formats/otel/span-contents.ts";
-import { eventsOf } from "../../readers/formats/otel/span-events.ts";
+import { eventsOf, messageEventsOf } from "../../readers/formats/otel/span-events.ts";
+import { blocksIn } from "../../readers/formats/otel/span-messages.ts";
 import { recordIn, type TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import type { PlacedRecord, Span } from "../../readers/formats/otel/trace.ts";
 import { parseJson } from "../../readers/formats/values.ts";
@@ -106,7 +108,39 @@ export async function tracedRequestOf(port: ConversationPort, call: Call<Span>):
       "the record has one text, which may not be the whole request",
     ],
   ];
-  return { ...request, messages, unknownHistory: doubts.find(([holds]) => holds)?.[1], caveats: texts };
+  const unknownHistory = doubts.find(([holds]) => holds)?.[1];
+  const lists = [
+    ...bodies.map(messagesIn),
+    ...holders.flatMap(messageListsIn),
+    ...records.map(eventMessagesIn),
+  ];
+  // Another layer's body may be that of a gateway, which has changed the request.
+  const [own = {}] = bodies;
+  const body = isWholeBody(own) ? own : (holders.map(invocationIn).find(isJsonObject) ?? {});
+  const recorded = { messages: input.messages, lists, body };
+  return { ...request, messages, unknownHistory, caveats: texts, recorded };
+}
+
+function messagesIn({ messages, contents, input }: JsonObject): unknown {
+  return messages ?? contents ?? input;
+}
+
+/** In a spread list, the blocks of a message are a string of JSON. */
+function messageListsIn(attributes: JsonObject): unknown[] {
+  const spread = namesOf("inputMessages").map((name) =>
+    asList(spreadListOf(attributes, name))
+      .map(asObject)
+      .map((item) => ("content" in item ? { ...item, content: blocksIn(item["content"]) } : item)),
+  );
+  return [...spread, factList(attributes, "inputMessages"), factValue(attributes, "input")];
+}
+
+function eventMessagesIn(record: TelemetryRecord): unknown[] {
+  return messageEventsOf(eventsOf(record), "input").map(({ role, body }) => ({ role, ...asObject(body) }));
+}
+
+function invocationIn(attributes: JsonObject): unknown {
+  return factValue(attributes, "parameters");
 }
 
 /** Claude Code's spans have no instructions, and marks such as `[prompt text not recorded]` in place of some texts. */
@@ -154,11 +188,11 @@ function bodyIn(attributes: JsonObject): JsonObject {
 }
 
 function parameterHoldersIn(attributes: JsonObject): JsonObject[] {
-  const single = Object.entries(attributes)
+  const single = Object.entries(asWritten(attributes))
     .filter(([name]) => parameterPrefix.test(name))
     .map(([name, value]) => [name.replace(parameterPrefix, ""), value] as const);
   const objects = parameterObjects.map((name) => decodedAttribute(attributes, name));
-  return [Object.fromEntries(single), ...objects.filter(isJsonObject)];
+  return [...objects.filter(isJsonObject), Object.fromEntries(single)];
 }
 
 /** A response of OpenAI's Responses API repeats the tools and the links of its request. */

@@ -91,7 +91,9 @@ export class LiveChats {
   async #relatedTo(ids: readonly string[]): Promise<Map<string, ListedRow>> {
     if (!this.#question.joinTwins) return new Map();
     try {
-      return await this.#related.of(ids.filter((id) => tracePrefixOf(id) === undefined));
+      const rows = await this.#related.of(ids.filter((id) => tracePrefixOf(id) === undefined));
+      for (const [id, row] of rows) rows.set(id, await this.#overlaps.add(row));
+      return rows;
     } catch (error) {
       this.#call.gaps.add(`stored chats and their traces may not be joined: ${gapTextOf(this.#call, error)}`);
       return new Map();
@@ -103,8 +105,7 @@ export class LiveChats {
     try {
       const { row, ownsMembers } = await readRow(this.#call, id);
       if (ownsMembers) for (const member of row.members.slice(1)) this.#owned.add(member);
-      if (row.kind !== "conversation") return undefined;
-      return row.source === "otel" ? await this.#overlaps.add(row) : row;
+      return row.kind === "conversation" ? await this.#overlaps.add(row) : undefined;
     } catch (error) {
       this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
       return undefined;

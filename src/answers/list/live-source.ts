@@ -8,6 +8,7 @@ import type { RowPosition } from "../../record/store/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import type { RecentPosition } from "../../core/recent-position.ts";
 import type { ContextInfo } from "../../record/ledger/ledger-api.ts";
+import { type ForkFinder, Forks } from "./forks.ts";
 import { LiveChats } from "./live-chats.ts";
 import { endOfRank, lowestId } from "./order.ts";
 import type { Question } from "./question.ts";
@@ -18,16 +19,39 @@ import type { Chat } from "./chat.ts";
 const lanes = 8;
 const smallBytes = 256 * 1024;
 const contextsPerRead = 200;
+const comparedBytesMax = 8 * 2 ** 20;
 
 export async function liveSource(call: ListCall, question: Question): Promise<ChatSource> {
   const chats = new LiveChats(call, question);
   const followsChanges = question.order === "updatedAtNs" && (await isBusyPrefix(call, question.prefix));
   return {
     cursors: followsChanges || question.order === "id" ? "exact" : "unordered",
+    forks: new Forks(question, forkFinderOf(call, question)),
     examinedMax: limits.conversationsExaminedMax,
     read: followsChanges ? readerByChange(call, question, chats) : readerById(call, question, chats),
     chatsOf: (ids) => fewAtATime(ids, (some) => chats.listedAs(some)),
     chatsAround: (contextIds) => fewAtATime(contextIds, (some) => chats.newAround(some)),
+  };
+}
+
+/** Any chat may be a fork, so it reads all of the prefix. It finds none if they are too many. */
+function forkFinderOf(call: ListCall, question: Question): ForkFinder {
+  let all: Promise<Chat[]> | undefined;
+  const readAll = async (): Promise<Chat[]> => {
+    const { prefix } = question;
+    const { contexts, more } = await call.ledger.list({
+      prefix,
+      startAfter: "",
+      limit: limits.listContextsMax,
+    });
+    if (more || contexts.reduce((sum, { head }) => sum + Number(head.bytes), 0) > comparedBytesMax) return [];
+    // The page tells only the gaps of its own chats.
+    const chats = new LiveChats({ ...call, gaps: new Set() }, question);
+    const ids = contexts.map(({ contextId }) => contextId);
+    return await fewAtATime(ids, (some) => chats.listedAs(some));
+  };
+  return async function* () {
+    yield await (all ??= readAll());
   };
 }
 

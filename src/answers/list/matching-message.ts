@@ -28,8 +28,14 @@ export async function matchingMessage(
   return undefined;
 }
 
+/** True for a message or a match that is the application's own input to a model. */
+export function isInstruction({ role }: { readonly role: string }): boolean {
+  return role === "system" || role === "prompt";
+}
+
 function rankOf({ role, parts, isSideCall, dropped }: PlacedMessage): number {
-  if (role === "system" || role === "prompt" || isSideCall === true || dropped !== undefined) return 2;
+  if (isInstruction({ role })) return 3;
+  if (isSideCall === true || dropped !== undefined) return 2;
   return (role === "user" || role === "assistant") && parts.some(({ kind }) => kind === "text") ? 0 : 1;
 }
 

@@ -1,6 +1,6 @@
 /**
- * In a list by user, a chat of several users has the numbers of that user's turns. If the others are unrelated, it has only that
- * user's words too.
+ * A row has the numbers and times of the steps that the filters select. In a list by user, a chat that unrelated users share has only
+ * that user's words too.
  *
  * @module
  */
@@ -10,16 +10,9 @@ import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversat
 import { keptText, type StepRow } from "../../readers/rows/step-rows.ts";
 import type { Conversation, PlacedMessage } from "../../readers/conversation.ts";
 import { excerptsOfUser, summaryOfSteps } from "../../readers/summary.ts";
-
-export function hasSeveralUsers(halves: readonly ListedRow[]): boolean {
-  return (
-    halves.some((half) => half.users.length > 1 && half.steps[0]?.user !== undefined) || isShared(halves)
-  );
-}
-
-export function isShared(halves: readonly ListedRow[]): boolean {
-  return halves.some(({ line }) => line.byUser !== undefined);
-}
+import { hasSeveralUsers, isShared } from "../steps/chat-selection.ts";
+import type { Chat } from "./chat.ts";
+import type { Question } from "./question.ts";
 
 /** Takes the steps of a whole chat. The empty `user` has all. */
 export function stepsOfUser(steps: readonly StepRow[], user: string): readonly StepRow[] {
@@ -34,15 +27,18 @@ export function messagesOfUser(halves: readonly Conversation[], user: string): P
     .flatMap(({ messages }) => messages.filter((message) => (message.user ?? user) === user));
 }
 
-/** Takes the summary of the whole chat, its ordered halves and the user's steps. */
-export function summaryOfUser(
+/** Takes the summary of the whole chat. */
+export function summaryOfSelected(
   whole: ConversationSummary,
-  halves: readonly ListedRow[],
-  user: string,
-  steps: readonly StepRow[],
+  chat: Chat,
+  { selection, user }: Question,
 ): ConversationSummary {
-  const words = isShared(halves) && { user, ...excerptsOfUser(linesOfUser(halves, user), user) };
-  return summaryOfSteps({ ...whole, ...words }, steps);
+  const { halves } = chat;
+  const selected = selection.stepsOf(chat);
+  const isDivided = user !== "" && hasSeveralUsers(halves);
+  if (selected.isWhole && !isDivided) return whole;
+  const words = isDivided && isShared(halves) && { user, ...excerptsOfUser(linesOfUser(halves, user), user) };
+  return summaryOfSteps({ ...whole, ...words }, { ...selected, timesMs: selection.timesOf(chat) });
 }
 
 /** A half without users has the words of all. */

@@ -20,18 +20,20 @@ export interface ListToken {
   readonly rankingKey?: string | undefined;
   /** In the order by cost: the version of the prices that `after` is of. */
   readonly prices?: number | undefined;
+  /** Of the chats that have the words only in instructions, which come after all others: some are `due`, or `after` is among them. */
+  readonly instructions?: "due" | "begun" | undefined;
 }
 
 const extendedToken =
-  /^([^.]*)\.([a-z]+)\.(\d{1,13})?\.([\da-z]{1,200})?\.([\da-f-]{36})?(?:\.(\d{1,16})?)?$/;
+  /^([^.]*)\.([a-z]+)\.(\d{1,13})?\.([\da-z]{1,200})?\.([\da-f-]{36})?(?:\.(\d{1,16})?)?(?:\.(due|begun))?$/;
 const defaultSort = "changed";
 
 export function formatListToken(
-  { after, nowMs, waitToken, rankingKey, prices }: ListToken,
+  { after, nowMs, waitToken, rankingKey, prices, instructions }: ListToken,
   sort: string,
 ): string {
   const position = formatPageToken(after && { appendedAtNs: after.rank, contextId: after.id });
-  const extras = [nowMs, waitToken, rankingKey, prices];
+  const extras = [nowMs, waitToken, rankingKey, prices, ...(instructions ? [instructions] : [])];
   const isPlain = (sort || defaultSort) === defaultSort && extras.every((extra) => extra === undefined);
   return isPlain ? position : [position, sort || defaultSort, ...extras].join(".");
 }
@@ -39,7 +41,7 @@ export function formatListToken(
 /** Throws INVALID_ARGUMENT, which names `field`. */
 export function parseListToken(token: string, sort: string, field: string): ListToken {
   if (token === "") return {};
-  const [, positionText = token, ownSort = defaultSort, now, waitToken, rankingKey, prices] =
+  const [, positionText = token, ownSort = defaultSort, now, waitToken, rankingKey, prices, instructions] =
     extendedToken.exec(token) ?? [];
   const position = parsePageToken(positionText, field);
   if (ownSort !== (sort || defaultSort)) {
@@ -52,7 +54,14 @@ export function parseListToken(token: string, sort: string, field: string): List
     });
   }
   const after = position && { id: position.contextId, rank: position.appendedAtNs };
-  return { after, nowMs: numberOf(now), waitToken, rankingKey, prices: numberOf(prices) };
+  return {
+    after,
+    nowMs: numberOf(now),
+    waitToken,
+    rankingKey,
+    prices: numberOf(prices),
+    instructions: instructions as ListToken["instructions"],
+  };
 }
 
 /** With other prices, a later page would repeat some conversations and miss others. Throws INVALID_ARGUMENT. */

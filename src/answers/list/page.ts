@@ -7,9 +7,10 @@
 import type { RowPosition } from "../../record/store/catalog-store.ts";
 import { limits } from "../../core/limits.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { isRunning } from "../../readers/summary.ts";
 import { silenceMs } from "../scan/scan-pool.ts";
 import { spendOfChat } from "./chat-steps.ts";
-import { comesAfter } from "./order.ts";
+import { comesAfter, positionIn } from "./order.ts";
 import type { Question } from "./question.ts";
 import type { Candidate, Ranking } from "./ranking.ts";
 import type { ChatSource, ListCall } from "./source.ts";
@@ -54,7 +55,7 @@ export class Page {
     let endMs: number | undefined;
     do {
       if (ranking.settledCount === 0) await this.#readBatch(ranking);
-      await this.#add(ranking.takeSettled(Math.min(this.#room, perRead)));
+      await this.#add(ranking, ranking.takeSettled(Math.min(this.#room, perRead)));
       const hasReachedCursor = ranking.settledCount === 0 && ranking.state === "open";
       if (this.#source.cursors === "exact" && hasReachedCursor) this.#advance(ranking.cursor);
       endMs ??= slot.ageMs + fillMsAfter(slot.ageMs - startMs);
@@ -81,14 +82,28 @@ export class Page {
   }
 
   /** The candidates of earlier pages are read again: they may have been erased since. */
-  async #add(candidates: readonly Candidate[]): Promise<void> {
+  async #add(ranking: Ranking, candidates: readonly Candidate[]): Promise<void> {
     const ids = candidates.filter(({ summary }) => summary === undefined).map(({ id }) => id);
     const fresh = ids.length === 0 ? [] : await this.#matching(await this.#source.chatsOf(ids));
-    for (const { id, rank, summary = fresh.find((each) => each.id === id) } of candidates) {
-      const listed = summary && (await this.#withMatch(summary));
+    const checked = candidates.map((candidate) => this.#checked(candidate, fresh));
+    for (const [at, { id, rank }] of candidates.entries()) {
+      const { summary, rank: checkedRank } = checked[at] ?? {};
+      const hasMoved = checkedRank !== rank;
+      const listed = hasMoved ? undefined : summary && (await this.#withMatch(summary));
       if (listed !== undefined) this.conversations.push(listed);
       this.#advance({ id, rank });
+      // It may now come before the next ones, or after others.
+      if (hasMoved) return ranking.putBack(checked.slice(at).filter((each) => each.summary !== undefined));
     }
+  }
+
+  /** Returns a candidate with its fresh summary, and at the place of that if this is a later one. */
+  #checked(candidate: Candidate, fresh: readonly ConversationSummary[]): Candidate {
+    const summary = fresh.find(({ id }) => id === candidate.id);
+    if (summary === undefined) return candidate;
+    const { order } = this.#question;
+    const place = positionIn(order, summary);
+    return { ...(comesAfter(order, place, candidate) ? place : candidate), summary };
   }
 
   /** Returns undefined if the chat lacks the words. */
@@ -101,11 +116,21 @@ export class Page {
   async #matching(chats: readonly Chat[]): Promise<ConversationSummary[]> {
     const { pricer } = this.#call;
     const summaries: ConversationSummary[] = [];
-    for (const chat of chats) {
+    for (const chat of await this.#source.forks.mark(chats)) {
       await this.#call.pause();
       const { summary, gap } = await verdictOf(this.#call, chat, this.#question);
+      const running =
+        this.#question.markRunning &&
+        isRunning(
+          chat.halves.map(({ line }) => line),
+          Date.now(),
+        );
       if (summary !== undefined)
-        summaries.push({ ...summary, spend: spendOfChat(chat, this.#question, pricer) });
+        summaries.push({
+          ...summary,
+          spend: spendOfChat(chat, this.#question, pricer),
+          ...(running && { running }),
+        });
       if (gap !== undefined) this.#call.gaps.add(gap);
     }
     return summaries;

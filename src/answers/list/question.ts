@@ -9,7 +9,7 @@ import { checkLabelFilter } from "../../core/label-filter.ts";
 import type { RowQuery } from "../../record/store/catalog-store.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { parsePeriod, type Period } from "../../core/period.ts";
+import { parsePeriod } from "../../core/period.ts";
 import { distinctPrefixes } from "../../core/prefix-list.ts";
 import { refused } from "../../core/reasons.ts";
 import { type FeedbackTest, parseFeedbackFilter } from "../../readers/feedback/summary.ts";
@@ -18,6 +18,7 @@ import { checkListLimit } from "../../record/ledger/request-checks.ts";
 import { AllWords } from "./all-words.ts";
 import { frameworks } from "../../readers/formats/formats.ts";
 import { type ModelTest, modelTestOf } from "../../readers/model-names.ts";
+import { allTime, ChatSelection } from "../steps/chat-selection.ts";
 import { FileFilter } from "./file-filter.ts";
 import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
 import { type ListToken, parseListToken } from "./page-token.ts";
@@ -27,6 +28,7 @@ export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
 
 export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byId" | "pageToken"> {
   readonly order: ListOrder;
+  readonly selection: ChatSelection;
   readonly during: RowQuery["during"];
   readonly words: AllWords | undefined;
   /** With `asTyped`, in the place of `words`. */
@@ -38,20 +40,25 @@ export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byI
 }
 
 const sources = [...Object.keys(frameworks), "plain", "otel"];
+const stepKinds = ["model", "tool", "retrieval", "run"];
 
 /** Throws INVALID_ARGUMENT. */
 export function questionOf(request: ListRequest): Question {
-  const { source, finish, during, untilNs } = request;
+  const { source, finish, stepKind, during, untilNs } = request;
   checkListLimit(request.limit);
   if (source !== "" && !sources.includes(source)) throw unknownChoice("source", source, sources);
   if (finish !== "" && !flaggedFinishes.includes(finish))
     throw unknownChoice("finish", finish, flaggedFinishes);
+  if (stepKind !== "" && !stepKinds.includes(stepKind)) throw unknownChoice("step_kind", stepKind, stepKinds);
   checkLabelFilter(request.labels);
   const order = orderOf(request);
   const token = parseListToken(request.pageToken, request.sort, "page_token");
   const nowMs = during === "" ? undefined : (token.nowMs ?? Date.now());
   const beginsAtUntil = order === "updatedAtNs" && untilNs > 0n && untilNs <= limits.timeNsMax;
   const typedWords = request.asTyped ? typedWordsOf(request.text) : [];
+  const prefixes = distinctPrefixes(request.prefixes);
+  const period = nowMs === undefined ? allTime : parsePeriod(during, nowMs, request.timeZone);
+  const selection = new ChatSelection({ ...request, prefixes, period });
   return {
     ...request,
     limit: request.limit || limits.conversationsDefault,
@@ -59,11 +66,12 @@ export function questionOf(request: ListRequest): Question {
     order,
     words: request.asTyped || /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
     typedWords: typedWords.length === 0 ? undefined : typedWords,
-    prefixes: distinctPrefixes(request.prefixes),
+    prefixes,
     files: request.changedFiles.length === 0 ? undefined : new FileFilter(request.changedFiles),
     feedbackTest: request.feedback === "" ? undefined : parseFeedbackFilter(request.feedback),
     modelTest: modelTestOf(request.model),
-    during: nowMs === undefined ? undefined : millisecondsOf(parsePeriod(during, nowMs, request.timeZone)),
+    selection,
+    during: selection.during,
     token: { ...token, nowMs, after: token.after ?? (beginsAtUntil ? endOfRank(untilNs) : undefined) },
   };
 }
@@ -72,11 +80,9 @@ export function questionOf(request: ListRequest): Question {
 export function needsRows(question: Question): boolean {
   const { user, source, agent, tool, model, error, finish, feedback, words, files, prefixes, labels } =
     question;
-  return (
-    [user, source, agent, tool, model, error, finish, feedback, words, question.typedWords, files].some(
-      Boolean,
-    ) || prefixes.length + labels.length > 0
-  );
+  const { stepKind, sender, typedWords } = question;
+  const texts = [user, source, agent, sender, tool, model, error, stepKind, finish, feedback];
+  return [...texts, words, typedWords, files].some(Boolean) || prefixes.length + labels.length > 0;
 }
 
 /** Returns the value of `ViewQuery.users`. */
@@ -97,9 +103,4 @@ function unknownChoice(field: string, given: string, choices: readonly string[])
   const value = given.slice(0, 64);
   const facts = { field, value, remedy: `give one of ${choices.join(", ")}` };
   return refused("PARAMETER_INVALID", `there is no ${field} ${quote(value)}`, facts);
-}
-
-export function millisecondsOf({ sinceNs = 0n, untilNs = limits.timeNsMax }: Period): RowQuery["during"] {
-  const msOf = (ns: bigint): number => Math.max(0, Number(ns / 1_000_000n));
-  return { firstMs: msOf(sinceNs), lastMs: msOf(untilNs - 1n) };
 }

@@ -61,6 +61,11 @@ export class Ranking {
     return this.#candidates.splice(0, Math.min(countMax, this.settledCount));
   }
 
+  /** Takes candidates again, perhaps at later places. */
+  putBack(candidates: readonly Candidate[]): void {
+    for (const candidate of candidates) this.#insert(candidate);
+  }
+
   get settledCount(): number {
     if (this.#isSourceRead) return this.#candidates.length;
     return this.#isSourceOrdered && this.cursor !== undefined ? this.#countThrough(this.cursor) : 0;

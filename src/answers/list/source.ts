@@ -14,7 +14,9 @@ import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import type { ScanReader } from "../scan-reader.ts";
+import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
+import type { Forks } from "./forks.ts";
 import type { Question } from "./question.ts";
 import type { Chat } from "./chat.ts";
 
@@ -49,7 +51,7 @@ export function listCallOf(
 export interface Batch {
   /** In any order. */
   readonly chats: readonly Chat[];
-  /** The places of further chats, which are read and tested only at their turn. */
+  /** The places of further chats, which are read and tested only at their turn. A chat may then have a later place. */
   readonly unchecked?: readonly RowPosition[];
   readonly examined: number;
   /** The place after the batch; undefined for the last one. */
@@ -67,6 +69,7 @@ export interface ChatSource {
   readonly cursors: "exact" | "upper-bound" | "unordered";
   /** The contexts or rows after which a page ends. */
   readonly examinedMax: number;
+  readonly forks: Forks;
   /** Takes the cursor of the batch before. `wanted` guides the size. */
   read(cursor: RowPosition | undefined, wanted: number): Promise<Batch>;
   /** Takes listed ids. */
@@ -75,7 +78,7 @@ export interface ChatSource {
   chatsAround(contextIds: readonly string[]): Promise<Chat[]>;
 }
 
-/** Returns the chat of each row, once, unless no half has the prefix. `rowsOf` reads the twins. */
+/** Returns the chat of each row, once, unless no half has the prefix. `rowsOf` reads the relatives. */
 export async function chatsOfRows<Half extends Row>(
   rows: readonly Half[],
   { prefix, joinTwins }: Question,
@@ -83,8 +86,12 @@ export async function chatsOfRows<Half extends Row>(
 ): Promise<Chat<Half>[]> {
   const known = new Map(rows.map((row) => [row.id, row]));
   const twinsOf = (row: Half): readonly string[] => (joinTwins ? row.twins : []);
+  const doubtfulOf = ({ source, doubtful }: Half): string[] =>
+    joinTwins && source !== "otel" ? doubtful.filter((id) => id.startsWith(prefix)) : [];
   for (let added = rows; added.length > 0;) {
-    const lacking = new Set(added.flatMap(twinsOf).filter((id) => !known.has(id)));
+    const lacking = new Set(
+      added.flatMap((row) => [...twinsOf(row), ...doubtfulOf(row)]).filter((id) => !known.has(id)),
+    );
     added = lacking.size === 0 ? [] : (await rowsOf([...lacking])).filter(({ id }) => lacking.has(id));
     for (const row of added) known.set(row.id, row);
   }
@@ -94,7 +101,8 @@ export async function chatsOfRows<Half extends Row>(
     for (const half of reached) for (const id of twinsOf(half)) reached.add(known.get(id) ?? row);
     const halves = orderedHalves([...reached]);
     const listed = halves.find(({ id }) => id.startsWith(prefix));
-    if (listed !== undefined) chats.set(listed.id, { listed, halves });
+    const doubtful = halvesOf(halves.flatMap(doubtfulOf), known);
+    if (listed !== undefined) chats.set(listed.id, { listed, halves, doubtful });
   }
   return [...chats.values()];
 }

@@ -9,12 +9,11 @@ import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
-import type { OverlapScope } from "../../readers/overlaps/overlap.ts";
-import { hasFailed, hasTimeIn, hasWantedSteps, stepsOfChat } from "./chat-steps.ts";
+import { hasWantedSteps } from "./chat-steps.ts";
 import { unknownFilesOf } from "./file-filter.ts";
 import { undecidedText } from "./gaps.ts";
 import { mayHideUser } from "./hidden-user.ts";
-import { hasSeveralUsers, summaryOfUser } from "./own-part.ts";
+import { summaryOfSelected } from "./own-part.ts";
 import type { Question } from "./question.ts";
 import { feedbackOfSelected } from "./selected-feedback.ts";
 import type { Chat } from "./chat.ts";
@@ -27,18 +26,18 @@ interface Verdict {
 
 export async function verdictOf(call: ReadingCall, chat: Chat, question: Question): Promise<Verdict> {
   const { listed, halves } = chat;
-  const { source, user, failed, waiting, during, sinceNs, untilNs, files, prefixes } = question;
-  if (prefixes.length > 0 && !prefixes.some((prefix) => listed.id.startsWith(prefix))) return {};
+  const { source, user, failed, waiting, selection, sinceNs, untilNs, files } = question;
+  if (!selection.hasId(listed.id)) return {};
   if (files !== undefined && !halves.some((half) => half.source === undefined || isCodingAgent(half.source)))
     return {};
   if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
-  // An erasure or an export of a user is planned from the list by id.
-  const needsAll = user !== "" && question.order === "id";
-  if (!needsAll && isListedElsewhere(halves, overlapScopeOf(question))) return {};
+  // An erasure or an export of a user is planned from the list by id. A download of answers adds a filter.
+  const selectsAnswers = failed || question.error !== "" || question.finish !== "";
+  const needsAll = user !== "" && question.order === "id" && !selectsAnswers;
+  if (!needsAll && isListedElsewhere(halves, selection.overlapScope)) return {};
   const changedFile = files?.matchIn(chat);
   const whole = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
-  const isDivided = user !== "" && hasSeveralUsers(halves);
-  const summary = isDivided ? summaryOfUser(whole, halves, user, stepsOfChat(chat, user)) : whole;
+  const summary = summaryOfSelected(whole, chat, question);
   if (summary.updatedAtNs < sinceNs || (untilNs > 0n && summary.updatedAtNs >= untilNs)) return {};
 
   const undecided = (problem: string | undefined): Verdict =>
@@ -47,13 +46,13 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   // All users of a conversation that is merely too large are known.
   const fault = gaps.find(({ cause }) => cause !== "too-large")?.text;
   const unread = halves.map(({ line }) => line.unread).find(Boolean);
-  const isInPeriod = during === undefined || hasTimeIn(halves, stepsOfChat(chat, user), user, during);
+  const isInPeriod = selection.isInPeriod(chat);
   if (listed.source === undefined || (!isInPeriod && gaps.length === 0)) return undecided(gaps[0]?.text);
-  if (user !== "" && !halves.some(({ users }) => users.includes(user)))
+  if (!selection.hasUser(halves))
     return undecided(fault ?? (unread && (await mayHideUser(call, halves, user)) ? unread : undefined));
   if (
     !isInPeriod ||
-    (failed && !isFailed(chat, summary, question)) ||
+    (failed && !summary.failed) ||
     (waiting && summary.waitsFor === "") ||
     !hasWantedSteps(chat, question)
   )
@@ -66,18 +65,6 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
   // An erasure by user must also find the traces and threads that have no messages.
   return isWorthListing(halves) || user !== "" ? { summary } : {};
-}
-
-function overlapScopeOf({ prefix, prefixes, user }: Question): OverlapScope {
-  const includes = (id: string): boolean =>
-    id.startsWith(prefix) && (prefixes.length === 0 || prefixes.some((each) => id.startsWith(each)));
-  return { includes, isByUser: user !== "" };
-}
-
-/** With a period or labels, the failure must be within it, and in a turn that has them. */
-export function isFailed(chat: Chat, { failed }: ConversationSummary, question: Question): boolean {
-  const isWhole = question.during === undefined && question.labels.length === 0;
-  return failed && (isWhole || hasFailed(chat, question));
 }
 
 function summaryOfChat({ listed, halves }: Chat): ConversationSummary {

@@ -12,6 +12,7 @@ import type { ContextState } from "../erasure/model/parts.ts";
 import type { FoundEntry } from "../erasure/model/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
+import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { BatchLinks } from "./batch-links.ts";
 
@@ -25,7 +26,10 @@ export class BatchPort extends ServerErasurePort {
   readonly contexts: ContextSet = super.contextsToRead();
   /** Old chats have none, and the question costs a message to each reading thread. */
   protected override readonly keptReaders = undefined;
+  readonly #ids: readonly string[];
   readonly #names: readonly string[];
+  /** By service, the segments of the chats that its log records name. */
+  readonly #logged = new Map<string, Set<string | undefined>>();
   /** By the selection without its name. */
   readonly #lookUps = new Map<string, ContextsByName | undefined>();
   #seen = new Map<string, bigint | undefined>();
@@ -33,6 +37,7 @@ export class BatchPort extends ServerErasurePort {
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal, ids: readonly string[]) {
     super(parts, pass, signal);
     this.links = new BatchLinks(parts.notes, pass, signal, this.gaps);
+    this.#ids = ids;
     this.#names = [...new Set(ids.map(nameIn))];
   }
 
@@ -64,6 +69,17 @@ export class BatchPort extends ServerErasurePort {
 
   override async *scan(selection: EntrySelection): AsyncGenerator<FoundEntry, void> {
     if ((await this.#sharedAnswer(selection))?.length !== 0) yield* super.scan(selection);
+  }
+
+  override async *logsNaming(chatId: string, serviceId: string): AsyncGenerator<FoundEntry, void> {
+    const isShared = this.#names.includes(nameIn(chatId));
+    if (isShared && !this.#logged.has(serviceId)) {
+      const segments = new Set<string | undefined>();
+      for await (const [segment] of this.logsBySegment(this.#ids, serviceId)) segments.add(segment);
+      if (this.gaps.size === 0) this.#logged.set(serviceId, segments);
+    }
+    if (!isShared || this.#logged.get(serviceId)?.has(conversationSegmentOf(chatId)) !== false)
+      yield* super.logsNaming(chatId, serviceId);
   }
 
   /** Returns undefined if the selection must be read by itself. */

@@ -60,7 +60,7 @@ export class CountPart {
     };
     this.options = options;
     this.reader = new SelectionReader(
-      { ledger, index, catalog, onRead, onNotice, pricer: counter.pricer },
+      { ledger, index, catalog, onRead, onNotice, pricer: counter.pricer, takesWholeChats: true },
       slot,
       request,
       counter.fields,

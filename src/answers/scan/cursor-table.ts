@@ -21,7 +21,7 @@ const at = {
   readEntries: 52,
   hasHash: 54,
 } as const;
-export const rowBytes = 56;
+const rowBytes = 56;
 const hashPrefixBytes = 8;
 
 /** What the merge remembers of its last read of a context, to choose the size of the next. */

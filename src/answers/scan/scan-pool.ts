@@ -22,7 +22,7 @@ import type { ScanSlot } from "./scan-slot.ts";
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
 /** An append needs several turns of the event loop, and waits for one slice in each. */
-export const sliceMs = 1;
+const sliceMs = 1;
 export const silenceMs = 1000;
 
 const keptCountsMax = 100;
@@ -36,6 +36,7 @@ export class ScanPool {
   /** For the conversations that its scans read. */
   threads: ReadingCall["threads"];
   attributeNames: ReadingCall["attributeNames"];
+  fetchesTogether = false;
   /** Without them, each usage report counts all its rows. */
   usageParts: KeptParts | undefined;
   readonly #clock: ScanClock;
@@ -104,6 +105,7 @@ export class ScanPool {
         signal: ended.signal,
         threads: this.threads,
         attributeNames: this.attributeNames,
+        fetchesTogether: this.fetchesTogether,
         onThreadTime: (ms) => {
           workMs += ms;
           // Meanwhile this thread has worked for others.

@@ -19,7 +19,7 @@ export interface ScanSlot extends Disposable {
   /** The slot as the readers of conversations and large entries use it. Its `hold` adds to the memory of steps. */
   readonly reading: Pick<
     ReadingCall,
-    "holder" | "signal" | "pause" | "hold" | "threads" | "attributeNames" | "onThreadTime"
+    "holder" | "signal" | "pause" | "hold" | "threads" | "attributeNames" | "fetchesTogether" | "onThreadTime"
   >;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;

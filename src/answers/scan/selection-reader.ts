@@ -81,7 +81,7 @@ export class SelectionReader {
 
   /** `fields` are those that the call uses besides its selection. */
   constructor(
-    call: Pick<StepCall, "onRead" | "catalog" | "onNotice" | "pricer"> & {
+    call: Pick<StepCall, "onRead" | "catalog" | "onNotice" | "pricer" | "takesWholeChats"> & {
       readonly ledger: ScannedLedger;
       readonly index?: CallerIndex | undefined;
     },

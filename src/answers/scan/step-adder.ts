@@ -13,7 +13,13 @@ import { refused } from "../../core/reasons.ts";
 import { fieldValues } from "../../indexes/search/documents/fields.ts";
 import { isStepField } from "../../indexes/search/documents/step-fields.ts";
 import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
-import { countedStepsOf, isDuplicate, type OverlapScope } from "../../readers/overlaps/overlap.ts";
+import {
+  countedStepsOf,
+  isDuplicate,
+  type OverlapScope,
+  withAttempts,
+  withChat,
+} from "../../readers/overlaps/overlap.ts";
 import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
 import { type Chat, type Half, stepValuesOf, timeNsOf } from "../../readers/rows/step-values.ts";
 import type { ClaimLog, Claims } from "./claim-log.ts";
@@ -58,7 +64,12 @@ export class StepAdder {
     if (!this.#matcher.filter.passesChat(ofHalves.chat)) return undefined;
     const comparison = half.overlaps === undefined ? ofHalves : this.#withOverlaps(half, ofHalves);
     this.#addNotices(half);
-    const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
+    const own = contextId === undefined ? half : stepsIn(half, contextId);
+    const { attempts } = comparison;
+    const cursor = stepCursorOf(
+      attempts?.size ? { steps: withAttempts(own.steps, attempts) } : own,
+      this.#packed,
+    );
     for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
       const step = cursor.next();
       if (step === undefined) return undefined;
@@ -77,8 +88,10 @@ export class StepAdder {
   }
 
   #withOverlaps(half: Half, comparison: Comparison): Comparison {
-    const { copies, completed } = countedStepsOf(half, this.#scope, comparison.costed);
-    return { ...comparison, copies, costed: completed };
+    const isWhole = this.#matcher.filter.listedIdOf(half) !== undefined;
+    const scope = isWhole ? withChat(this.#scope, half.twins) : this.#scope;
+    const { copies, completed, attempts } = countedStepsOf(half, scope, comparison.costed);
+    return { ...comparison, copies, attempts, costed: completed };
   }
 
   #addNotices(half: Half): void {
@@ -107,8 +120,8 @@ export class StepAdder {
 
   #addSelected(step: StepRow, comparison: Comparison): void {
     const { counter, observer } = this.#part.options;
-    if (comparison.copies?.has(step) === true) observer?.addRepeat(step);
-    else if (!this.#claims(step, comparison)) observer?.addCopy(step);
+    if (comparison.copies?.has(step) === true) observer?.addRepeat(withCost(step, comparison));
+    else if (!this.#claims(step, comparison)) observer?.addCopy(withCost(step, comparison));
     else if (observer === undefined) counter.addStep(withCost(step, comparison), comparison.chat);
     else observer.addStep(withCost(step, comparison));
   }
@@ -118,6 +131,8 @@ export class StepAdder {
     const { chat, standIns, storedOrigins } = comparison;
     const copy = standIns?.get(step);
     if (copy === undefined) return this.#passes(withCost(step, comparison), chat);
+    if (comparison.ofDoubtful?.has(copy) === true && this.#passes(step, chat))
+      this.#part.options.observer?.addRepeat(withCost(step, comparison));
     if (step.origin === undefined) return false;
     if (!this.#passes(step, chat) && !this.#passes(withCost(copy, comparison), chat)) return false;
     if (storedOrigins?.has(copy) === true) this.#origins.reserve(step.origin);

@@ -7,7 +7,6 @@
 
 import type { Backlog, CatalogView, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
 import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
-import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { Row, RowGap } from "../../readers/rows/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
@@ -15,7 +14,7 @@ import { reservedPrefix } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isInPart } from "../../indexes/search/selection.ts";
 import { halvesOf, neededRelatives } from "../../readers/rows/chat-pairing.ts";
-import type { StepMatcher } from "../steps/step-matcher.ts";
+import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
 import { chatOf, type Half } from "../../readers/rows/step-values.ts";
 import type { ChatObserver, LineReader, RowKeeper } from "./chat-observer.ts";
 import type { CountPart } from "./count-part.ts";
@@ -181,10 +180,9 @@ export class StepCount {
     return steps.some((step) => this.#matcher.filter.isInPeriod(step)) || (await this.#hasAny(members));
   }
 
-  /** The row of a chat's stored half brings the traced ones, so that their steps are decoded and paired once. */
+  /** The half that is listed brings the others, so that their steps are decoded and paired once. */
   #countsWithTwin(half: Half): boolean {
-    const chatId = chatIdOf(half);
-    return chatId !== half.id && isInPart(this.#part.reader.selection.contexts, chatId);
+    return half.twins.length > 0 && (this.#matcher.filter.listedIdOf(half) ?? half.id) !== half.id;
   }
 
   async #addChat(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> {
@@ -192,16 +190,20 @@ export class StepCount {
     if (standIn !== undefined) return await this.#addByStandIn(row, standIn);
     const comparison = await this.#matcher.compare(row, relatives);
     await this.#adder.add(row, comparison);
-    for (const twin of halvesOf(row.twins, relatives))
-      if (this.#countsWithTwin(twin) && this.#matcher.filter.hasMemberOf(twin))
-        await this.#adder.add(twin, { ...comparison, chat: chatOf(twin, relatives) });
+    await this.#addTwins(row, comparison, comparison.twins);
+  }
+
+  /** Adds those of `twins` that count with `half`. */
+  async #addTwins(half: Half, comparison: Comparison, twins: readonly Half[] = []): Promise<void> {
+    if (this.#matcher.filter.listedIdOf(half) !== half.id) return;
+    const halves = new Map([half, ...(comparison.twins ?? [])].map((each) => [each.id, each]));
+    for (const twin of twins) await this.#adder.add(twin, { ...comparison, chat: chatOf(twin, halves) });
   }
 
   /** Words, or a selection with only a part of the chat, may make a stored step count. */
   #standInOf({ id, standIn }: Row): Row | undefined {
-    const { filter, needsEntry, entries } = this.#matcher;
-    if (standIn === undefined || needsEntry) return undefined;
-    return isInPart(entries.contexts, id) && filter.hasAllMembersOf(standIn) ? standIn : undefined;
+    const { filter, needsEntry } = this.#matcher;
+    return standIn !== undefined && !needsEntry && filter.includes(id) ? standIn : undefined;
   }
 
   async #addByStandIn(stored: Row, standIn: Row): Promise<void> {
@@ -214,9 +216,13 @@ export class StepCount {
   async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
     const related = rows.filter((row) => this.#needsRelatives(row));
     const found = new Map(related.map((row) => [row.id, row]));
-    const ids = related.flatMap(neededRelatives).filter((id) => !found.has(id));
     await this.#part.options.slot.reading.pause();
-    if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
+    // The stored half of a traced row may need further rows.
+    for (let added: readonly Row[] = related; added.length > 0;) {
+      const ids = added.flatMap(neededRelatives).filter((id) => !found.has(id));
+      added = ids.length === 0 ? [] : await view.rowsOf(ids);
+      for (const row of added) found.set(row.id, row);
+    }
     return found;
   }
 
@@ -269,16 +275,21 @@ export class StepCount {
     if (owner === undefined || (await countsElsewhere(owner))) return;
     for await (const half of matcher.conversationsIn(contextId)) {
       if (half.id !== owner && (await countsElsewhere(half.id))) continue;
-      const comparison = this.#mayNeedRelatives(half) ? await matcher.comparisonOf(half) : { chat: half };
-      const { id } = isInPart(this.#part.reader.selection.contexts, comparison.chat.id)
-        ? comparison.chat
-        : half;
+      const comparison: Comparison = this.#mayNeedRelatives(half)
+        ? await matcher.comparisonOf(half)
+        : { chat: half };
+      const related = { ...half, twins: comparison.twins?.map((twin) => twin.id) ?? [] };
+      const id = matcher.filter.listedIdOf(related) ?? half.id;
       // An earlier part has taken it from the catalog.
       if (compareCodePoints(id, this.#from.afterRow ?? "") <= 0) continue;
-      await this.#adder.add(
-        await this.#withOverlaps(half),
+      if (id !== half.id && !matcher.filter.includes(half.id)) continue;
+      const isMain = half.id === contextId;
+      await this.#adder.add(await this.#withOverlaps(related), comparison, isMain ? undefined : contextId);
+      const outside = isMain ? comparison.twins?.filter((twin) => !matcher.filter.includes(twin.id)) : [];
+      await this.#addTwins(
+        related,
         comparison,
-        half.id === contextId ? undefined : contextId,
+        await Array.fromAsync(outside ?? [], (twin) => this.#withOverlaps(twin)),
       );
     }
   }

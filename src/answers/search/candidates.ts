@@ -5,13 +5,14 @@
  */
 
 import { limits } from "../../core/limits.ts";
-import type {
-  Candidate,
-  EntryIndex,
-  EntryPlace,
-  IndexAnswer,
-  IndexQuery,
-  Ranking,
+import {
+  type Candidate,
+  type EntryIndex,
+  type EntryPlace,
+  type IndexAnswer,
+  type IndexQuery,
+  type Ranking,
+  withInstructionsMarked,
 } from "../../indexes/search/index-port.ts";
 
 export interface CandidateSource {
@@ -35,10 +36,12 @@ const postponedShare = 0.25;
 const postponedBytesMax = 2 ** 20;
 const postponedBytesMin = 2048;
 /** After so many deferred entries or bytes, all are due. The rest of the search's limits is for its hits. */
-const deferredMax = { entries: 2000, bytes: 16 * 2 ** 20 } as const;
-/** Of equal scores a postponed candidate is first, however many others the index has named so far. */
+const deferredMax = { entries: 2000, instructions: 200, bytes: 16 * 2 ** 20 } as const;
+/** Instructions are last. Of equal scores a postponed candidate is first, however many others the index has named so far. */
 const byRank = (a: Candidate, b: Candidate): number =>
-  b.score - a.score || Number(b.isPostponed ?? false) - Number(a.isPostponed ?? false);
+  Number(a.isInstruction ?? false) - Number(b.isInstruction ?? false) ||
+  b.score - a.score ||
+  Number(b.isPostponed ?? false) - Number(a.isPostponed ?? false);
 
 /** The candidates of one ranking. `wanted` is the number of hits that the searcher needs. */
 export function rankingSource(
@@ -52,7 +55,8 @@ export function rankingSource(
     async find(limit, signal, before) {
       const ranking: Ranking = before === undefined ? query.ranking : { kind: "newest", before };
       const { candidates, gaps } = await index.find({ ...query, ranking, limit }, signal);
-      return { candidates, gaps, hasAll: candidates.length < limit };
+      const marked = ranking.kind === "words" ? withInstructionsMarked(candidates) : candidates;
+      return { candidates: marked, gaps, hasAll: candidates.length < limit };
     },
   };
 }
@@ -70,6 +74,7 @@ export class Candidates {
   /** Undefined once they are due. */
   #deferred: Candidate[] | undefined = [];
   #deferredBytes = 0;
+  #deferredInstructions = 0;
   #asked = 0;
   #hasAll = false;
   #postponedBytes = 0;
@@ -97,7 +102,7 @@ export class Candidates {
     while (isUsedUp() && !this.#hasAll && this.#asked < limits.searchCandidatesMax) await this.#ask(signal);
     if (isUsedUp() && !this.#hasAll && this.#skipped > 0 && this.#refills < refillsMax)
       await this.#refill(signal);
-    if (this.#waiting.length === 0) this.#endDeferring();
+    if (this.#waiting.length === 0 || this.#waiting[0]?.isInstruction === true) this.#endDeferring();
     return this.#waiting.slice(0, count);
   }
 
@@ -121,15 +126,17 @@ export class Candidates {
     this.#waiting.sort(byRank);
   }
 
-  /** The candidate comes again with its score, after all that are not deferred. */
-  defer(candidate: Candidate, bytes: number): undefined {
+  /** The candidate comes again with its score, after all that are neither deferred nor marked as instructions. */
+  defer(candidate: Candidate, bytes: number, isInstruction: boolean): undefined {
     const count = this.#deferred?.push(candidate) ?? 0;
     this.#deferredBytes += bytes;
-    if (count >= deferredMax.entries || this.#deferredBytes >= deferredMax.bytes) this.#endDeferring();
+    if (isInstruction) this.#deferredInstructions += 1;
+    const areMany = count >= deferredMax.entries || this.#deferredInstructions >= deferredMax.instructions;
+    if (areMany || this.#deferredBytes >= deferredMax.bytes) this.#endDeferring();
   }
 
   #endDeferring(): void {
-    if (this.#deferred?.length) this.#waiting = [...this.#waiting, ...this.#deferred].sort(byRank);
+    if (this.#deferred?.length) this.#waiting = [...this.#deferred, ...this.#waiting].sort(byRank);
     this.#deferred = undefined;
   }
 

@@ -6,7 +6,12 @@
 
 import { LedgerError } from "../../core/errors.ts";
 import type { CandidateSource } from "./candidates.ts";
-import type { EntryIndex, IndexAnswer, IndexQuery } from "../../indexes/search/index-port.ts";
+import {
+  type EntryIndex,
+  type IndexAnswer,
+  type IndexQuery,
+  withInstructionsMarked,
+} from "../../indexes/search/index-port.ts";
 import { fused } from "../../indexes/search/meaning/fusion.ts";
 
 export interface FusedQuery {
@@ -32,7 +37,7 @@ export function fusedSource(index: Pick<EntryIndex, "find">, query: FusedQuery):
       const similar = meaning.candidates.filter(({ score }) => score > 0);
       const hasAllSimilar = similar.length < limit;
       const floor = hasAllSimilar ? 0 : (similar.at(-1)?.score ?? 0);
-      const candidates = fused(words.candidates, similar, floor, query.near);
+      const candidates = fused(withInstructionsMarked(words.candidates), similar, floor, query.near);
       return {
         candidates: candidates.filter(({ isByMeaning = false }) => !(isByMeaning && query.needsWords)),
         gaps: [...words.gaps, ...meaning.gaps],

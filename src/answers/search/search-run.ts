@@ -29,6 +29,7 @@ import { isPart } from "../../core/split-values.ts";
 import { isAboutSteps } from "../../indexes/search/documents/step-fields.ts";
 import { filterGroups } from "../../indexes/search/documents/terms.ts";
 import { isNegated } from "../../indexes/search/documents/value-test.ts";
+import { HitOrder } from "./hit-order.ts";
 import { HitReader } from "./hit-reader.ts";
 import type { Candidate, EntryIndex, IndexQuery, Ranking } from "../../indexes/search/index-port.ts";
 import { findInSteps, needsSteps } from "./large-entries.ts";
@@ -40,6 +41,7 @@ import type { FoundEntry, Hit, Match, ReadEntry, SearchRequest, SearchResult } f
 import { type ContextPart, type FieldFilter, isInPart } from "../../indexes/search/selection.ts";
 import { failuresIn, withErrorFirst } from "../steps/failures.ts";
 import { StepMatcher } from "../steps/step-matcher.ts";
+import { requiredTermsOf } from "../../indexes/search/text/query-text.ts";
 import { WorkTime } from "../../indexes/search/work-time.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
@@ -63,7 +65,7 @@ export interface RunParts extends Pick<SearchCall, "keptTexts"> {
 
 /** Candidates that are read at the same time, which saves round trips to a database or to other nodes. */
 const lanesMax = 10;
-export const sliceMs = 2;
+const sliceMs = 2;
 /** Of the entry before a hit, and of its date, in the passage for the reranker. */
 const leadLengthMax = 200;
 const gapsMax = 8;
@@ -86,6 +88,7 @@ export class SearchRun {
   readonly #spoken: SpokenEntries | undefined;
   readonly #reader: HitReader;
   readonly #versions: CurrentVersions | undefined;
+  readonly #order = new HitOrder();
   readonly #room = new AnswerRoom();
   readonly #hasWords: boolean;
   readonly #isRanked: boolean;
@@ -194,15 +197,17 @@ export class SearchRun {
   }
 
   #indexQuery(): Omit<IndexQuery, "limit"> {
-    const { selection } = this.#request;
-    const { phraseWords } = this.#matcher.query;
+    const { selection, vector } = this.#request;
+    const { query } = this.#matcher;
+    // With a vector, a hit needs only the phrases.
+    const terms = vector === undefined ? requiredTermsOf(query) : query.phraseWords.map((word) => [word]);
     // The index has the times of the appends alone.
     const inMs = (ns: bigint | undefined): number | undefined =>
       ns === undefined || selection.timeField !== "" ? undefined : Number(ns / nsPerMs);
     return {
       contexts: this.#parts.contexts,
       holder: this.#parts.holder,
-      required: [...phraseWords.map((word) => [word]), ...selection.filters.flatMap(filterGroups)],
+      required: [...terms, ...selection.filters.flatMap(filterGroups)],
       fromMs: inMs(selection.sinceNs),
       throughMs: inMs(selection.untilNs),
       ranking: this.#ranking(),
@@ -225,7 +230,7 @@ export class SearchRun {
       return [];
     }
     // The scores stay in their places, so that they still fall.
-    const moved = (this.#spoken?.keptFirst(order) ?? order).flatMap((at) => best[at] ?? []);
+    const moved = this.#order.grouped(order).flatMap((at) => best[at] ?? []);
     this.#waiting = best.map((match, at) => ({ ...(moved[at] ?? match), score: match.score }));
     return order;
   }
@@ -346,9 +351,11 @@ export class SearchRun {
     const admitted = await this.#conversations.admit(contextId, entry);
     if (admitted === undefined) return undefined;
     const named = { contextId, entry, ...admitted };
-    const isSpoken = candidates.mayDefer && (await this.#spoken?.has(named));
+    const isInstruction =
+      candidate.isInstruction ?? (needsWord && (await this.#folding.matchesOnlyInstructions(named)));
+    const isSpoken = candidates.mayDefer && !isInstruction && (await this.#spoken?.has(named));
     if (isSpoken === false && candidates.mayDefer)
-      return candidates.defer(candidate, read.stored.wire.length);
+      return candidates.defer(candidate, read.stored.wire.length, isInstruction);
     const postpone =
       this.#isRanked && !isPostponed ? this.#postponing(candidate, read, candidates) : undefined;
     if (postpone !== undefined && (await this.#conversations.names.isHistory(contextId, entry)))
@@ -357,8 +364,8 @@ export class SearchRun {
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
     // A large entry is shortened at once, because its bytes are given back while the hit waits.
-    const match = { contextId, score, steps, found: new AnswerRoom().fit(value, excerpt) };
-    if (isSpoken === true) this.#spoken?.countHit();
+    const fitted = new AnswerRoom().fit(value, excerpt);
+    const match = { contextId, score: this.#order.add(score, isSpoken, isInstruction), steps, found: fitted };
     this.#conversations.countHit(contextId, admitted.name);
     return admitted.name === undefined ? match : { ...match, conversation: admitted.name.id };
   }

@@ -6,10 +6,10 @@
 
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Sender } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { sentSpansOf } from "../../readers/agents.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import type { Sample } from "../../readers/formats/format.ts";
 import { type Framework, frameworkFormatOf, frameworks } from "../../readers/formats/formats.ts";
-import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import {
   lackOfAgentLogs,
   noModelCalls,
@@ -107,14 +107,9 @@ export class Tally {
 
   /** A conversation counts for each service that has sent one of its calls, or else one of its spans, and for that of its id. */
   #addTraced(conversation: Conversation, { changedNs, isCut }: Reading): void {
-    const { id, spans: ofTraces = [] } = conversation;
+    const { id } = conversation;
     const tracePrefix = tracePrefixOf(id);
-    const spans =
-      tracePrefix === undefined
-        ? ofTraces.filter((span) => span.conversation === conversationSegmentOf(id))
-        : ofTraces;
-    const calls = spans.filter(({ kind }) => kind !== "other");
-    const byService = Map.groupBy(calls.length > 0 ? calls : spans, ({ service }) => service);
+    const { spans, byService } = sentSpansOf(conversation);
     const senders = new Map<SenderFacts, readonly Span[]>();
     if (tracePrefix === undefined) senders.set(this.#serviceAt(parentOf(id)), []);
     for (const [service, records] of byService) {

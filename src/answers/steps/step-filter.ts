@@ -5,6 +5,7 @@
  */
 
 import type { ViewQuery } from "../../indexes/catalog/catalog-port.ts";
+import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import { rowFlags } from "../../record/store/catalog-store.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
@@ -92,13 +93,25 @@ export class StepFilter {
   passesStep(step: StepRow, chat: Chat): boolean {
     if (this.#kinds?.includes(step.kind) === false) return false;
     for (const test of this.#stepTests) if (!test(step, chat)) return false;
-    return this.hasTracesOf(chat) || this.hasContextOf(step);
+    return this.hasWhole(chat) || this.hasContextOf(step);
   }
 
-  /** Tells if the id of a traced conversation is selected. So are its steps then, although its traces have other ids. */
-  hasTracesOf({ id, source, twins }: Chat): boolean {
+  /**
+   * Tells if the steps of a conversation are selected wherever they are stored. A prefix selects the whole chat by the id of any half.
+   * A single context does so only for the traces of a traced conversation.
+   */
+  hasWhole({ id, source, twins }: Chat): boolean {
     if (this.#contexts === undefined) return true;
-    return source === "otel" && (this.includes(id) || twins.some((twin) => this.includes(twin)));
+    if (!this.#contexts.isPrefix && source !== "otel") return false;
+    return this.includes(id) || twins.some((twin) => this.includes(twin));
+  }
+
+  /** Returns the id under which the list of the prefix has a chat: that of its first half with the prefix, the stored one first. */
+  listedIdOf({ id, source, twins }: Pick<Row, "id" | "source" | "twins">): string | undefined {
+    if (this.#contexts?.isPrefix === false) return undefined;
+    const storedId = chatIdOf({ id, source, twins });
+    if (this.includes(storedId)) return storedId;
+    return [id, ...twins].filter((each) => this.includes(each)).sort()[0];
   }
 
   includes(contextId: string): boolean {
@@ -121,11 +134,6 @@ export class StepFilter {
     const contexts = this.#contexts;
     if (contexts === undefined || isInPart(contexts, row.id)) return true;
     return row.members.some((id) => isInPart(contexts, id));
-  }
-
-  hasAllMembersOf(row: Pick<Row, "members">): boolean {
-    const contexts = this.#contexts;
-    return contexts === undefined || row.members.every((id) => isInPart(contexts, id));
   }
 
   isInPeriod(step: StepRow): boolean {

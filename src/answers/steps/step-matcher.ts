@@ -36,6 +36,8 @@ export interface StepCall extends ReadingCall {
   readonly catalog?: CallerCatalog | undefined;
   /** For `step.spend`. */
   readonly pricer?: Pricer | undefined;
+  /** True for a count, in which a prefix selects whole chats. A search or a dump can show only the entries below its prefix. */
+  readonly takesWholeChats?: boolean | undefined;
   /** Is told of steps that are missing from the answer. */
   readonly onGap: (text: string, cause: LedgerError) => void;
   /** Is told of steps that may be missing. Without it, they are a gap. */
@@ -45,6 +47,8 @@ export interface StepCall extends ReadingCall {
 /** The result of comparing a conversation with its relatives. */
 export interface Comparison {
   readonly chat: Chat;
+  /** The other halves. */
+  readonly twins?: readonly Half[] | undefined;
   /** The steps of either half that do not count, each with the step that counts in its place. */
   readonly standIns?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** For each step of a traced twin that counts in the place of a stored one: the origin of that, which its forks have too. */
@@ -53,8 +57,12 @@ export interface Comparison {
   readonly costed?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** The stored steps that a selected traced step may repeat, although they do not match. */
   readonly overlapping?: ReadonlySet<StepRow> | undefined;
+  /** The steps of the doubtful relatives, which are other conversations. */
+  readonly ofDoubtful?: ReadonlySet<StepRow> | undefined;
   /** The steps that count in other conversations. */
   readonly copies?: ReadonlySet<StepRow> | undefined;
+  /** As in `CountedSteps`. */
+  readonly attempts?: ReadonlyMap<StepRow, readonly StepRow[]> | undefined;
 }
 
 /** A conversation that was read from its entries. Its relatives are looked up by `comparisonOf`. */
@@ -202,9 +210,12 @@ export class StepMatcher {
     const { standIns, suspects } = pairing;
     const costed = completedSteps([stored, ...halvesOf(stored.twins, relatives)], standIns);
     const words = this.#wordMatcher;
-    const selected = halvesOf([...stored.twins, ...stored.doubtful], relatives).filter(({ id }) =>
-      this.filter.includes(id),
-    );
+    const isWhole = this.#call.takesWholeChats === true && this.filter.listedIdOf(half) !== undefined;
+    const selected = [
+      ...(isWhole ? [stored] : []),
+      ...halvesOf(stored.twins, relatives).filter(({ id }) => isWhole || this.filter.includes(id)),
+      ...halvesOf(stored.doubtful, relatives).filter(({ id }) => this.filter.includes(id)),
+    ];
     /** The step then counts itself, in the same turn. */
     const restore = (step: StepRow, standIn: StepRow): void => {
       const { labels } = costed.get(standIn) ?? standIn;
@@ -221,7 +232,9 @@ export class StepMatcher {
       for (const [step, standIn] of standIns)
         if (!(await this.matchingEntry(standIn, words))) restore(step, standIn);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
-    return { chat, standIns, costed, storedOrigins: pairing.storedOrigins, overlapping };
+    const twins = halvesOf(half.twins, relatives);
+    const ofDoubtful = new Set(halvesOf(stored.doubtful, relatives).flatMap(({ steps }) => steps));
+    return { chat, twins, ofDoubtful, standIns, costed, storedOrigins: pairing.storedOrigins, overlapping };
   }
 
   /** Tells of a conversation that cannot be read, unless the selection is not about it. */

@@ -53,7 +53,7 @@ export interface BreakdownParts extends Pick<GetUsageReportRequest, "compareBy">
 const turnRunLength = 256;
 
 const sharedCallsNotice =
-  'a call that forks or copies share counts once, for the first of them by id; "show" and the list give each of them all its calls';
+  'a call that forks or copies share counts once, for the first of them by id; "show" gives each of them all its calls';
 
 /** The lists of a report. The period before has none. */
 export class Breakdown {
@@ -155,8 +155,8 @@ export class Breakdown {
     for (const { usage } of this.comparison.valuesOf(turn.labels)) usage.addTurn(turn);
   }
 
-  addChat(chat: ChatUsage, isListed: boolean): void {
-    this.spenders.add(chat, isListed);
+  addChat(chat: ChatUsage, isListed: boolean, isListedByUser: boolean): void {
+    this.spenders.add(chat, isListed, isListedByUser);
     if (!isListed) return;
     for (const value of chat.values) value.conversations += 1;
     for (const value of chat.failedValues) value.failedConversations += 1;

@@ -7,13 +7,9 @@
 import { create } from "@bufbuild/protobuf";
 import { isWorthListing } from "../../indexes/catalog/line.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
-import { hasAgent } from "../../readers/agents.ts";
-import { hasTimeIn } from "../list/chat-steps.ts";
-import { stepsOfUser } from "../list/own-part.ts";
-import { millisecondsOf } from "../list/question.ts";
+import { ChatSelection } from "../steps/chat-selection.ts";
 import { unsigned } from "../../readers/summary.ts";
-import { joinedSteps } from "../../readers/twins/step-pairs.ts";
-import { hasLabels, type Labels } from "../../core/labels.ts";
+import type { Labels } from "../../core/labels.ts";
 import type { Period } from "../../core/period.ts";
 import {
   type GetUsageReportRequest,
@@ -26,7 +22,7 @@ import type { DistributionMemory } from "../scan/distribution.ts";
 import type { ScanSlot } from "../scan/scan-slot.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
-import { userOf, userValueOf } from "../../readers/rows/step-values.ts";
+import { userOf } from "../../readers/rows/step-values.ts";
 import type { Breakdown } from "./breakdown.ts";
 import type { LaterComparison } from "./comparison.ts";
 import { Consumption } from "./consumption.ts";
@@ -56,8 +52,7 @@ export class PeriodUsage implements ChatObserver {
   readonly narrowing: ChatObserver["narrowing"];
   readonly #parts: PeriodParts;
   readonly #later: LaterComparison | EarlierLabels | undefined;
-  /** As a step has it. */
-  readonly #user: string;
+  readonly #selection: ChatSelection;
   readonly #turns = new TurnFollower((turn) => this.#addTurn(turn));
   readonly #usage: TurnUsage;
   readonly #stops: StopAllowances;
@@ -66,9 +61,8 @@ export class PeriodUsage implements ChatObserver {
   /** The chats whose steps do not tell if the list has them: they may have only embeddings, or messages that are no steps. */
   readonly #undecided: ChatUsage[] = [];
   #chat: ChatUsage | undefined;
-  /** Those of the last step. The steps of a turn share the array, so they are tested once. */
+  /** Those of the last selected step. The steps of a turn share the array. */
   #labels: Labels | undefined;
-  #hasWantedLabels: boolean;
   #conversations = 0;
   #failedConversations = 0;
   #failedCallsWithoutUsage = 0;
@@ -76,20 +70,13 @@ export class PeriodUsage implements ChatObserver {
 
   constructor(parts: PeriodParts) {
     this.period = parts.period;
-    this.narrowing = {
-      users: parts.user === "" ? undefined : [parts.user],
-      during:
-        (parts.period.sinceNs ?? parts.period.untilNs) === undefined
-          ? undefined
-          : millisecondsOf(parts.period),
-    };
+    this.#selection = new ChatSelection(parts);
+    this.narrowing = { users: parts.user === "" ? undefined : [parts.user], during: this.#selection.during };
     this.#parts = parts;
     this.#later = parts.laterComparison ?? parts.earlierLabels;
-    this.#user = userValueOf(parts.user);
     this.#usage = new TurnUsage(parts.pricer, new DurationSet(parts.memory));
     this.#stops = new StopAllowances(parts.pricer);
     this.#call = new Consumption(parts.pricer);
-    this.#hasWantedLabels = hasLabels(undefined, parts.labels);
   }
 
   get hasExactDurations(): boolean {
@@ -112,10 +99,9 @@ export class PeriodUsage implements ChatObserver {
 
   beginChat(halves: readonly [Row, ...Row[]]): boolean {
     this.#endChat();
-    const { user, agent, pricer, breakdown } = this.#parts;
-    if (user !== "" && !halves.some(({ users }) => users.includes(user))) return false;
-    if (agent !== "" && !hasAgent(halves, agent)) return false;
-    const first = halves[0];
+    const { pricer, breakdown } = this.#parts;
+    const [selection, first] = [this.#selection, halves[0]];
+    if (!selection.hasId(first.id) || !selection.hasUser(halves) || !selection.hasAgent(halves)) return false;
     // Only the breakdown is worth decoding the users.
     const owner = breakdown && userOf(halves.find(({ users }) => users.length > 0) ?? first);
     this.#chat = new ChatUsage(pricer, first.id, first.twins, owner);
@@ -156,14 +142,11 @@ export class PeriodUsage implements ChatObserver {
   }
 
   #selects(step: StepRow): boolean {
-    const { user } = step;
-    if (user !== undefined && this.#user !== "" && user !== this.#user) return false;
+    if (!this.#selection.hasTurnOf(step)) return false;
     const { labels } = step;
-    if (labels === this.#labels) return this.#hasWantedLabels;
+    if (labels !== undefined && labels !== this.#labels) this.#parts.breakdown?.labelNames.add(labels);
     this.#labels = labels;
-    this.#hasWantedLabels = hasLabels(labels, this.#parts.labels);
-    if (labels !== undefined && this.#hasWantedLabels) this.#parts.breakdown?.labelNames.add(labels);
-    return this.#hasWantedLabels;
+    return true;
   }
 
   #noteActivity(chat: ChatUsage, step: StepRow, isCopy: boolean): void {
@@ -196,7 +179,7 @@ export class PeriodUsage implements ChatObserver {
       const chats = this.#undecided.splice(0, linesPerRead);
       const rows = await linesOf(chats.flatMap(({ halfIds }) => halfIds));
       const byId = new Map(rows.map((row) => [row.id, row]));
-      for (const chat of chats) this.#addChat(chat, this.#isListed(halvesOf(chat.halfIds, byId)));
+      for (const chat of chats) this.#addUndecided(chat, halvesOf(chat.halfIds, byId));
     }
   }
 
@@ -256,32 +239,23 @@ export class PeriodUsage implements ChatObserver {
     this.#turns.endChat();
     this.#stops.setChat([]);
     if (!chat.hasSelectedStep && this.#parts.labels.length > 0) return;
-    if (!this.#hasListedId(chat)) this.#addChat(chat, false);
-    else if (chat.hasTalk) this.#addChat(chat, true);
+    if (chat.hasTalk) this.#addChat(chat, true, true);
     else this.#undecided.push(chat);
   }
 
-  /** A prefix may select only members of a chat, or several traced halves, of which the list shows the first. */
-  #hasListedId({ id, twins }: ChatUsage): boolean {
-    const { prefix } = this.#parts;
-    if (!id.startsWith(prefix)) return false;
-    return (
-      twins.length < 2 ||
-      twins[0]?.startsWith(prefix) === true ||
-      !twins.some((twin) => twin.startsWith(prefix) && twin < id)
+  /** The list of a user also has the chats without messages. */
+  #addUndecided(chat: ChatUsage, halves: readonly ListedRow[]): void {
+    const isListedByUser = halves[0]?.source !== undefined && this.#selection.isInPeriod({ halves });
+    this.#addChat(
+      chat,
+      isListedByUser && (isWorthListing(halves) || this.#parts.user !== ""),
+      isListedByUser,
     );
   }
 
-  #isListed(halves: readonly ListedRow[]): boolean {
-    const { during } = this.narrowing;
-    const { user } = this.#parts;
-    if (halves[0]?.source === undefined || !(isWorthListing(halves) || user !== "")) return false;
-    return during === undefined || hasTimeIn(halves, stepsOfUser(joinedSteps(halves), user), user, during);
-  }
-
-  #addChat(chat: ChatUsage, isListed: boolean): void {
+  #addChat(chat: ChatUsage, isListed: boolean, isListedByUser: boolean): void {
     this.#usage.consumption.merge(chat);
-    this.#parts.breakdown?.addChat(chat, isListed);
+    this.#parts.breakdown?.addChat(chat, isListed, isListedByUser);
     if (!isListed) return;
     this.#conversations += 1;
     if (chat.hasFailed) this.#failedConversations += 1;

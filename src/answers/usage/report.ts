@@ -28,6 +28,7 @@ import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { ScanCall } from "../scan/scan.ts";
 import { TimeZone } from "../scan/time-buckets.ts";
 import { type CountPlace, parseWholeToken } from "../scan/tokens.ts";
+import { allTime, stepSelectionOf } from "../steps/chat-selection.ts";
 import { Breakdown, type BreakdownParts } from "./breakdown.ts";
 import { EarlierLabels } from "./earlier-labels.ts";
 import type { KeptParts } from "./kept-parts.ts";
@@ -45,7 +46,6 @@ interface Question {
   readonly kept: KeptParts | undefined;
 }
 
-const allTime: Period = { sinceNs: undefined, untilNs: undefined };
 /** The part of a count's memory for durations that are kept without rounding. */
 const exactShare = 0.2;
 /** The same for the times to answer of intervals and of a label's values. */
@@ -265,7 +265,6 @@ function newUsageOfPart(
 }
 
 function countRequestOf(prefix: string, period: Period): CountRequest {
-  const contexts = { id: prefix, isPrefix: true };
-  const selection = { contexts, text: "", filters: [], timeField: "step.time", ...period };
+  const selection = stepSelectionOf(prefix, period);
   return { selection, groupBy: [], sums: [], timeZone: "", allowGaps: true, pageToken: "" };
 }

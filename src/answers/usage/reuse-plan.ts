@@ -10,7 +10,7 @@ import { dayMs } from "../../core/time-text.ts";
 import type { StretchedRows } from "../../indexes/catalog/catalog-port.ts";
 import { stretchesIn } from "../../indexes/catalog/stretches.ts";
 import type { TimeRange } from "../../record/store/catalog-store.ts";
-import { millisecondsOf } from "../list/question.ts";
+import { millisecondsOf } from "../steps/chat-selection.ts";
 import type { KeptParts } from "./kept-parts.ts";
 import { StretchUsage } from "./stretch-usage.ts";
 

@@ -5,7 +5,8 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { isShared, linesOfUser } from "../list/own-part.ts";
+import { linesOfUser } from "../list/own-part.ts";
+import { isShared } from "../steps/chat-selection.ts";
 import { noUser } from "../../readers/message.ts";
 import { excerptsOfUser } from "../../readers/summary.ts";
 import { limits } from "../../core/limits.ts";
@@ -101,11 +102,11 @@ export class Spenders {
     return this.#users.hasForgotten ? [forgottenNotice] : [];
   }
 
-  /** A chat that the list of conversations lacks adds only to the sum of its user. */
-  add(chat: ChatUsage, isListed: boolean): void {
+  /** A chat that the list of conversations lacks adds only to the figures of its user. */
+  add(chat: ChatUsage, isListed: boolean, isListedByUser: boolean): void {
     if (isListed && chat.isKnown) this.#chats.offer(chat);
-    if (chat.byUser === undefined) this.#charge(chat.user, chat, isListed);
-    else for (const [user, own] of chat.byUser) this.#charge(user, own, isListed);
+    if (chat.byUser === undefined) this.#charge(chat.user, chat, isListedByUser);
+    else for (const [user, own] of chat.byUser) this.#charge(user, own, isListedByUser);
   }
 
   merge(other: Spenders): void {

@@ -8,6 +8,7 @@ import { areSameLabels, type Labels } from "../../core/labels.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { frameworkFormatOf } from "../../readers/formats/formats.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { isEmbedding } from "../../readers/summary.ts";
 
 /** It is valid only during the call that gets it. */
 export interface Turn {
@@ -94,7 +95,7 @@ export class TurnFollower {
     }
     if (this.#question === undefined || isRelabelled) this.#beginTurn("none", labels, timeMs);
     if (status === "error" && !step.isRoutine) turn.failedMs ??= timeMs;
-    this.#isEmbedding &&= !isTalk(step) && step.tokens !== undefined;
+    this.#isEmbedding &&= isEmbedding(step);
     if (kind === "model") {
       // Any other call may have the time of an import, or of its own beginning.
       const isDated = this.#datesAnswers || step.durationMs !== undefined;

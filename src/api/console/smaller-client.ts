@@ -6,6 +6,8 @@
 
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
+import { limits } from "../../core/limits.ts";
+import { reasons } from "../../core/reasons.ts";
 
 /** Their exports become functions that do nothing. The type of `ledger` in console/shell/server.ts keeps pages from using them. */
 const unused = [
@@ -31,15 +33,20 @@ const unusedMessages = [
 /** In the tables of filters. Only commands, HTTP and MCP show them. */
 const helpTexts = /\bhelp:\s+"(?:[^"\\]|\\.)*"/g;
 
+const limitsImport = /^import \{ limits \} from "(?:\.|[./]+(?:src\/)?core)\/limits\.ts";$/m;
+
+const reasonsTable = /(?<=^export const reasons = )\{[^]*?^\}/m;
+/** The folders of `src/` from which the page has code that refuses something. */
+const refusingFolders = ["client", "core", "readers", "answers/evidence", "indexes/search/text"];
+
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
-    // The page writes only payloads of its own making, and parses only the ledger's records.
+    // The page writes only payloads of its own making.
     build.onLoad({ filter: /client[\\/]json-text\.ts$/ }, ({ path }) =>
       exporting(path, "(value) => JSON.stringify(value)"),
     );
-    build.onLoad({ filter: /client[\\/]long-numbers\.ts$/ }, ({ path }) => exporting(path, "JSON.parse"));
     build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) => exporting(path, "{ methods: [] }"));
     build.onLoad({ filter: /src[\\/]core[\\/]filters[\\/]tables\.ts$/ }, async ({ path }) => ({
       loader: "ts",
@@ -53,8 +60,40 @@ export const smallerClient: Bun.BunPlugin = {
         (_, base64: string) => `/*@__PURE__*/ btoa(${JSON.stringify(withoutUnusedFields(base64))})`,
       ),
     }));
+    build.onLoad({ filter: /src[\\/]core[\\/]reasons\.ts$/ }, async ({ path }) => {
+      const table = JSON.stringify(await reasonsOfThePage());
+      return { loader: "ts", contents: (await Bun.file(path).text()).replace(reasonsTable, () => table) };
+    });
+    // With each limit as a number where it is used, the table of all is left out.
+    build.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+      const text = await Bun.file(path).text();
+      if (!limitsImport.test(text)) return undefined;
+      return { loader: "ts", contents: text.replaceAll(/(?<![\w./])limits\.(\w+)/g, limitText) };
+    });
   },
 };
+
+/** The server's errors bring their remedies along, so the page needs only the reasons that its own code names. */
+async function reasonsOfThePage(): Promise<object> {
+  const named = new Set<string>();
+  for (const folder of refusingFolders)
+    for await (const path of new Bun.Glob("**/*.ts").scan({
+      cwd: `${import.meta.dir}/../../${folder}`,
+      absolute: true,
+    }))
+      for (const [name] of (await Bun.file(path).text()).matchAll(/(?<=")[A-Z][A-Z\d_]+(?=")/g))
+        named.add(name);
+  return Object.fromEntries(
+    Object.entries(reasons).map(([code, table]) => [
+      code,
+      Object.fromEntries(Object.entries(table).filter(([reason]) => named.has(reason))),
+    ]),
+  );
+}
+
+function limitText(use: string, name: string): string {
+  return Object.hasOwn(limits, name) ? `(${limits[name as keyof typeof limits]})` : use;
+}
 
 /** Returns the bytes of a descriptor as text. Unused messages stay without their fields, because code finds messages by position. */
 function withoutUnusedFields(base64: string): string {

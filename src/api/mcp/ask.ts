@@ -14,6 +14,7 @@ import { periodOfSelection, timeFieldOfSearch } from "../../core/period.ts";
 import { parseTime, timeAdvice } from "../../core/time-text.ts";
 import { fillPage } from "./fill-page.ts";
 import { HitVersions, type VersionedHit } from "./hit-versions.ts";
+import { noteField } from "./note-field.ts";
 import { isNote } from "./notes.ts";
 import { prefixesOf } from "./project.ts";
 import { pageText, parsePage, parseShortPage, type ShortPage, shortPageText } from "./question-page.ts";
@@ -171,10 +172,7 @@ function timeOf(name: string, text: string | undefined): bigint | undefined {
 }
 
 function notesOf(result: SearchResult, versionGaps: ReadonlySet<string>): { note?: string } {
-  const notes = [...result.gaps, ...versionGaps]
-    .slice(0, 3)
-    .map((gap) => `Not everything was searched: ${gap.slice(0, 300).toWellFormed()}.`);
-  if (result.hits.length === 0 && result.nextPageToken === "")
-    notes.push("No entries match. Try other words or fewer filters, or see the tool contexts.");
-  return notes.length > 0 ? { note: notes.join(" ") } : {};
+  const gaps = [...result.gaps, ...versionGaps];
+  if (result.hits.length > 0 || result.nextPageToken !== "") return noteField(gaps);
+  return noteField(gaps, "No entries match. Try other words or fewer filters, or see the tool contexts.");
 }

@@ -6,7 +6,6 @@
  */
 
 import { correctionKinds, correctionName } from "../../core/corrections.ts";
-import { markOf } from "./corrections.ts";
 import { cutText, type Effect, type EffectReader, type LinkedEntry } from "./effect-reader.ts";
 
 /** Corrections in a row that are followed. */
@@ -53,6 +52,6 @@ export class DeclaredCorrections {
   /** Returns the field `replaced_by` or `retired_by` of a corrected entry. */
   markOf(entry: LinkedEntry): object | undefined {
     const current = this.currentOf(entry)?.linked;
-    return current && markOf(current.ref, current.isRetirement);
+    return current && { [current.isRetirement ? "retired_by" : "replaced_by"]: current.ref };
   }
 }

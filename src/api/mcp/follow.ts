@@ -10,7 +10,8 @@ export async function follow(call: Call, search: Search, waitMs: number): Promis
   try {
     let after = search.after ?? (await newestSequence(call, search.context));
     for (;;) {
-      const { entries, through, end } = await scan(call, { ...search, after });
+      const { entries: found, through, end } = await scan(call, { ...search, after });
+      const entries = found.map(({ shown }) => shown);
       after = through ?? after;
       const answer = { entries, next: { ...search, after } };
       if (entries.length > 0 || end !== "complete") return answer;

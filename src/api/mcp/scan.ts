@@ -11,9 +11,9 @@ import { typeName, utf8Of } from "../../core/readable-payload.ts";
 import { SearchedText, spellingsOf } from "../../core/text-search.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { Page } from "./answer-size.ts";
-import { ListMarks } from "./corrections.ts";
+import { linkedEntry } from "./effect-reader.ts";
 import { readingTurn } from "./reading-turns.ts";
-import { listedEntry } from "./shown-entry.ts";
+import { listedEntry, type ShownEntry } from "./shown-entry.ts";
 import { type Call, wrongArgument } from "./tool.ts";
 
 export interface Search {
@@ -27,7 +27,7 @@ export interface Search {
 }
 
 export interface Found {
-  readonly entries: readonly object[];
+  readonly entries: readonly ShownEntry[];
   /** The last entry that was shown or passed over. */
   readonly through: number | undefined;
   /** Why the scan ended. */
@@ -40,14 +40,16 @@ export async function scan(call: Call, search: Search): Promise<Found> {
     throw wrongArgument("words", `has ${words.length} words`, `give at most ${limits.mcpWordsMax}`);
   using _ = await readingTurn(call);
   const page = new Page<object>(search.limit, search);
-  const [entries, marks] = [page.items, new ListMarks()];
+  const entries: ShownEntry[] = [];
   let through: number | undefined;
   let [count, bytes] = [0, 0];
   for await (const entry of candidates(call, search)) {
     const focus = isHidden(entry) ? undefined : firstMatch(entry, words);
-    const mark = marks.of(entry);
-    if (focus !== undefined && !page.add({ ...mark, ...listedEntry(search.context, entry, focus) }))
-      return { entries, through, end: "page full" };
+    if (focus !== undefined) {
+      const shown = listedEntry(search.context, entry, focus);
+      if (!page.add(shown)) return { entries, through, end: "page full" };
+      entries.push({ linked: linkedEntry(entry), shown });
+    }
     through = Number(entry.sequence);
     count += 1;
     bytes += entry.payload.length + entry.key.length + JSON.stringify(entry.metadata).length;

@@ -11,6 +11,7 @@ import { withoutSalt } from "../../core/entry.ts";
 import { readableMark } from "../../core/erasure.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
+import { type LinkedEntry, linkedEntry } from "./effect-reader.ts";
 import { type Excerpt, excerptOf } from "./excerpt.ts";
 import { readingTurn } from "./reading-turns.ts";
 import { causesFields, refField } from "./refs.ts";
@@ -22,6 +23,11 @@ const causesBytes = 600;
 /** Shown before a word that was found. */
 const leadBytes = 200;
 const characterBytesMax = 4;
+
+export interface ShownEntry {
+  readonly linked: LinkedEntry;
+  readonly shown: object;
+}
 
 /** A long payload is shown from shortly before the byte `focus`. */
 export function listedEntry(context: string, entry: LedgerEntry, focus: number): object {
@@ -42,14 +48,18 @@ export async function readEntry(
   context: string,
   sequence: number,
   offset: number,
-): Promise<object> {
+): Promise<ShownEntry> {
   using _ = await readingTurn(call);
   const { client, signal } = call;
   const [entry] = await client.last(context, { before: BigInt(sequence) + 1n, limit: 1, signal });
   if (entry?.sequence !== BigInt(sequence))
     throw wrongArgument("sequence", `is ${sequence}`, `the context has ${entry?.sequence ?? 0} entries`);
+  const linked = linkedEntry(entry);
   if (entry.erased !== undefined)
-    return { ...refField(context, entry.sequence), sequence, erased: readableMark(entry.erased) };
+    return {
+      linked,
+      shown: { ...refField(context, entry.sequence), sequence, erased: readableMark(entry.erased) },
+    };
   const bytes = partListOf(entry)?.bytes ?? entry.payload.length;
   if (offset > bytes) throw wrongArgument("offset", `is ${offset}`, `the entry has ${bytes} bytes`);
   const head = headOf(entry, contentBytesMax / 2);
@@ -57,7 +67,10 @@ export async function readEntry(
   const from = Math.max(0, offset - characterBytesMax);
   const window = await slice(client.read(context, entry, { signal }), from, offset + room + 1);
   const { start, end, content } = excerptOf(window, offset - from, room);
-  return withExcerpt(context, head, { start: from + start, end: from + end, content }, bytes);
+  return {
+    linked,
+    shown: withExcerpt(context, head, { start: from + start, end: from + end, content }, bytes),
+  };
 }
 
 async function slice(value: AsyncIterable<Uint8Array>, from: number, to: number): Promise<Uint8Array> {

@@ -113,6 +113,9 @@ export function tool<Table extends Record<string, Parameter>, Needed extends str
       const isFilledIn = checked.some(({ name, parameter, value }) =>
         parameter.type === "boolean" ? name in given : value === 0 && !literalZeros.includes(name),
       );
+      // A program that has lost its user's id must not get everybody's chats.
+      if (given["user"] === "" && parameters.some(([name]) => !(name in given)))
+        throw wrongArgument("user", "is empty", "give a user's id, or leave it out");
       const values = Object.fromEntries(
         checked.map(({ name, parameter, value }) => {
           const isGiven = value !== undefined && !(value === 0 && isFilledIn);

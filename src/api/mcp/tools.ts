@@ -6,7 +6,7 @@
 
 import { matchedPrefix } from "../../client/context-pattern.ts";
 import { cosignedEvidence, entryEvidence, entryName } from "../../client/make-evidence.ts";
-import { patternHint, patternRefusal } from "../../core/context-pattern.ts";
+import { patternRefusal } from "../../core/context-pattern.ts";
 import { defined } from "../../core/defined.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { labelFilter } from "../../core/filters/tables.ts";
@@ -19,10 +19,12 @@ import { conversationsTool, conversationTool } from "./conversations.ts";
 import { correctionOptions } from "./corrections.ts";
 import { follow } from "./follow.ts";
 import { listContexts } from "./list-contexts.ts";
+import { listEntries } from "./list-entries.ts";
+import { markedEntries } from "./marked-entries.ts";
+import { noteField } from "./note-field.ts";
 import { notesContext, notesKey } from "./notes.ts";
 import { projectParameter } from "./project.ts";
 import { checkRef, refField } from "./refs.ts";
-import { scan } from "./scan.ts";
 import { readEntry } from "./shown-entry.ts";
 import { type Call, dataNotice, reads, type Tool, tool, wrongArgument } from "./tool.ts";
 import { usageTool } from "./usage.ts";
@@ -232,25 +234,14 @@ export const recall = tool(
     const filters = { ...ofContext, context: ofContext.context ?? notesContext };
     await refusePattern(call, filters.context);
     if (sequence !== undefined) {
-      const entries = [await readEntry(call, filters.context, sequence, offset)];
-      if ((filters.key ?? filters.words ?? query) === undefined) return { entries };
-      return {
-        entries,
-        note: "With sequence, query, key and words are ignored. To search, give sequence 0.",
-      };
+      const entry = await readEntry(call, filters.context, sequence, offset);
+      const { entries, gaps } = await markedEntries(call, filters.context, [entry]);
+      const isFiltered = (filters.key ?? filters.words ?? query) !== undefined;
+      const ignored = "With sequence, query, key and words are ignored. To search, give sequence 0.";
+      return { entries, ...(isFiltered ? noteField(gaps, ignored) : noteField(gaps)) };
     }
     if (offset > 0) throw wrongArgument("offset", "needs sequence", "give both, as read_on has them");
-    const search = { ...filters, after: filters.after ?? (isFromStart ? 0 : undefined) };
-    const { entries, through, end } = await scan(call, search);
-    const next = { ...search, [search.after === undefined ? "before" : "after"]: through };
-    if (end === "page full") return { entries, next };
-    if (end === "read enough")
-      return { entries, next, note: "Only part of the context was searched. Call again with next." };
-    if (entries.length > 0) return { entries };
-    return {
-      entries,
-      note: `No entries match${patternHint(search.context)}. Try fewer filters, or search all contexts with query.`,
-    };
+    return await listEntries(call, { ...filters, after: filters.after ?? (isFromStart ? 0 : undefined) });
   },
 );
 

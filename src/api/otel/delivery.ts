@@ -47,6 +47,8 @@ export async function deliver(
   const deadlineMs = performance.now() + patienceMs;
   /** Contexts that have a record of the request, from now or before. */
   const reached = new Set<string>();
+  /** Records that an earlier version has stored and listed under the service that was sent. */
+  const listedElsewhere = new Set<Item>();
   /** Appends that a rate has refused take turns. */
   const slowed = new SerialQueue();
   let overQuota: LedgerError | undefined;
@@ -54,7 +56,10 @@ export async function deliver(
   const settle = await late.begin(overdue);
   const kept = await fill(all, signal);
   if (reached.size === 0 && overQuota !== undefined) throw overQuota;
-  await fill(listingsOf(kept.filter(({ contextId }) => reached.has(contextId))), overdue);
+  const stored = kept
+    .filter(({ contextId }) => reached.has(contextId))
+    .map((each) => ({ ...each, items: each.items.filter((item) => !listedElsewhere.has(item)) }));
+  await fill(listingsOf(stored), overdue);
   await settle(kept);
   if (signal.aborted) throw abortError(signal);
 
@@ -91,6 +96,7 @@ export async function deliver(
     } catch (error) {
       if (has(error, "QUOTA_EXCEEDED")) {
         overQuota = error;
+        outcome.lacksPointers ||= records.length === 0;
         return outcome.reject(
           records.length,
           records.length > 0 ? error.message : `traces are not listed: ${error.message}`,
@@ -104,9 +110,10 @@ export async function deliver(
       } else if (
         run !== undefined &&
         (await isStoredInOtherForm(unguarded, { contextId, run, variant }, error))
-      )
+      ) {
         reached.add(contextId);
-      else if (run?.key === "log") await store(target, runs, variant + 1);
+        for (const item of run.items) if (item.isRenamed === true) listedElsewhere.add(item);
+      } else if (run?.key === "log") await store(target, runs, variant + 1);
       else if (run?.key === "span") {
         outcome.differing += 1;
         outcome.reject(1, `the span ${run.stamp} is already stored with other contents, which stay`);

@@ -1,5 +1,5 @@
 /**
- * Which entries a request becomes, and in which contexts. A record alone decides where it is stored, so every server agrees.
+ * Which entries a request becomes, and in which contexts. A stored record alone decides where it lies, so every server agrees.
  *
  * @module
  */
@@ -41,10 +41,16 @@ interface Source {
   readonly attributes: Message | undefined;
   /** The last fields of each payload, and its closing brace. */
   readonly ending: string;
+  /** The same with the resource as it was sent, if that differs. */
+  readonly sentEnding: string | undefined;
+  readonly isRenamed: boolean;
   readonly isAgent: boolean;
 }
 
-/** Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. */
+/**
+ * Tells `outcome` of the records that it leaves out. Throws if the entries are too large together. `changed` is the result of
+ * `Projects.attributesFor`.
+ */
 export function* layOut(
   request: Message,
   signal: Signal,
@@ -52,18 +58,22 @@ export function* layOut(
   outcome: Pick<Outcome, "reject">,
   storedBytesMax: number,
   names: NameTable = noNames,
+  changed: ReadonlyMap<Message, Message> = new Map(),
 ): Steps<Destination[]> {
   const destinations = new Map<string, Destination & { readonly items: Item[] }>();
   let [bytes, told] = [0, 0];
-  for (const [record, source] of recordsOf(request, signal)) {
+  for (const [record, source] of recordsOf(request, signal, changed)) {
     const problem = signal.key === "span" ? problemOf(record) : undefined;
     if (problem !== undefined) {
       outcome.reject(1, problem);
       continue;
     }
     const fields = JSON.stringify(record).slice(1, -1);
-    const payload = encodeUtf8(`{${fields}${fields && ","}${source.ending}`);
-    bytes += payload.length;
+    const payloadWith = (ending: string): Uint8Array => encodeUtf8(`{${fields}${fields && ","}${ending}`);
+    const payload = payloadWith(source.ending);
+    // An earlier version may have stored the record as it was sent.
+    const otherPayload = source.sentEnding === undefined ? undefined : payloadWith(source.sentEnding);
+    bytes += payload.length + (otherPayload?.length ?? 0);
     if (bytes > storedBytesMax)
       throw overSetting(storedBytesMax, "bytes as entries, each of which repeats its resource and scope");
 
@@ -91,6 +101,7 @@ export function* layOut(
     destination.items.push({
       key: signal.key,
       payload,
+      ...(otherPayload && { otherPayload, sentBytes: otherPayload.length, isRenamed: source.isRenamed }),
       stamp: stampOf(record, signal),
       place,
       startMs: startMsOf(record),
@@ -127,21 +138,31 @@ export function listingsOf(stored: readonly Destination[]): Destination[] {
   return Array.from(lists, ([contextId, items]) => ({ contextId, items, traceId: "" }));
 }
 
-function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, Source]> {
+function* recordsOf(
+  request: Message,
+  { lists }: Signal,
+  changed: ReadonlyMap<Message, Message>,
+): Generator<[Decoded, Source]> {
   const [resources, scopes, records] = lists;
   const having = (list: unknown, name: string): Message[] =>
     ((list ?? []) as Message[]).filter((item) => name in item);
   for (const ofResource of having(request[resources], scopes)) {
     const filled = having(ofResource[scopes], records);
     if (filled.length === 0) continue;
-    const { attributes } = (ofResource["resource"] ?? {}) as Decoded;
+    const sent = (ofResource["resource"] ?? {}) as Decoded;
+    const attributes = changed.get(ofResource) ?? sent.attributes;
     const service = serviceSegmentOf(segmentOf(attributes?.["service.name"]));
-    const resource = fieldWithSchema(ofResource, "resource");
+    const isRenamed = attributes?.["service.name"] !== sent.attributes?.["service.name"];
+    const sentResource = fieldWithSchema(ofResource, "resource");
+    const resource = changed.has(ofResource)
+      ? fieldWithSchema({ ...ofResource, resource: { ...sent, attributes } }, "resource")
+      : sentResource;
     for (const ofScope of filled) {
       const scope = (ofScope["scope"] ?? {}) as Decoded;
-      const isAgent = isAgentSource(scope.name) || isAgentSource(attributes?.["service.name"]);
-      const ending = `${resource},${fieldWithSchema(ofScope, "scope")}}`;
-      const source = { service, attributes, ending, isAgent };
+      const isAgent = isAgentSource(scope.name) || isAgentSource(sent.attributes?.["service.name"]);
+      const rest = `,${fieldWithSchema(ofScope, "scope")}}`;
+      const sentEnding = resource === sentResource ? undefined : sentResource + rest;
+      const source = { service, attributes, ending: resource + rest, sentEnding, isRenamed, isAgent };
       for (const record of ofScope[records] as Decoded[]) yield [record, source];
     }
   }

@@ -1,6 +1,7 @@
 /**
- * A record may be stored with its secrets and be sent again without them, or the other way round. That is a retry, although the
- * ledger refuses it as other contents under the same idempotency key.
+ * A record may be stored with its secrets and be sent again without them, or the other way round. An earlier version may have stored
+ * it without regard to its project. That is a retry, although the ledger refuses it as other contents under the same
+ * idempotency key.
  *
  * @module
  */

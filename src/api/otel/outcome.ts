@@ -11,6 +11,8 @@ export class Outcome {
   added = 0;
   differing = 0;
   replaced = 0;
+  /** True if a quota has refused the pointer to a stored trace. */
+  lacksPointers = false;
   #rejected = 0;
   readonly #reasons = new Set<string>();
 

@@ -5,6 +5,7 @@
  */
 
 import { noNames } from "../../core/attribute-names.ts";
+import type { Pass } from "../../record/access/pass.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import { quote } from "../../core/errors.ts";
 import { shares } from "../../core/memory-shares.ts";
@@ -14,7 +15,7 @@ import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts"
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
 import { metadataHeader } from "../rpc/http/rest/append.ts";
-import { otlpEncoding, prefixHeader, prefixOf, scorePaths } from "../rpc/http/rest/otlp.ts";
+import { otlpEncoding, prefixHeader, prefixOf, projectOf, scorePaths } from "../rpc/http/rest/otlp.ts";
 import type { Receiver } from "../rpc/http/rest/route.ts";
 import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { LossLog } from "../rpc/loss-log.ts";
@@ -28,8 +29,9 @@ import { secretsHeader } from "./import-headers.ts";
 import { LateRecords } from "../../answers/erasure/late/late-records.ts";
 import { layOut, listsOf } from "./layout.ts";
 import type { Destination } from "../../core/telemetry-destination.ts";
-import type { Steps } from "./message.ts";
+import type { Message, Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
+import { Projects } from "./projects.ts";
 import { RedactionThreads } from "./redaction-threads.ts";
 import { logs, type Signal, traces } from "./schema.ts";
 
@@ -48,6 +50,7 @@ export function createReceiver(
   );
   const losses = new LossLog(log);
   const late = new LateRecords(parts);
+  const projects = new Projects(parts.ledger);
   const threads = new RedactionThreads();
   return async (request, path, pass) => {
     if (path.endsWith("/metrics"))
@@ -69,7 +72,7 @@ export function createReceiver(
       const keepsSecrets = secretsChoiceOf(request) ?? keepsByDefault;
       const destinations = await readDestinations(
         request,
-        { signal, outcome, account, bounds, losses },
+        { signal, outcome, account, bounds, losses, projects, pass },
         parts,
       );
       for (const destination of destinations)
@@ -81,12 +84,21 @@ export function createReceiver(
         account,
         signal: request.signal,
       });
+      const askForRepair = (): void =>
+        parts.onInterrupted?.(
+          prepared.flatMap(({ contextId, traceId }) => (traceId === "" ? [] : [contextId])),
+        );
+      using _ = parts.onDelivery?.();
       await deliver(
         prepared,
         { ledger: pass.ledger, late, unguarded: parts.ledger },
         outcome,
         request.signal,
-      );
+      ).catch((error: unknown) => {
+        askForRepair();
+        throw error;
+      });
+      if (outcome.lacksPointers) askForRepair();
     } catch (error) {
       losses.refused(error, performance.now());
       throw error;
@@ -102,6 +114,8 @@ interface Reading {
   readonly account: ByteAccount;
   readonly bounds: Bounds;
   readonly losses: LossLog;
+  readonly projects: Projects;
+  readonly pass: Pass;
 }
 
 /** Only the payloads outlive this function, so the body and the decoded message can be collected during the appends. */
@@ -110,7 +124,7 @@ async function readDestinations(
   reading: Reading,
   { attributeNames }: LateRecordParts,
 ): Promise<Destination[]> {
-  const { signal, outcome, account, bounds, losses } = reading;
+  const { signal, outcome, account, bounds, losses, projects, pass } = reading;
   const decode = decoderOf(request);
   const prefix = prefixOf(request);
   const body = await readBody(request, account, bounds.requestBytesMax);
@@ -124,7 +138,12 @@ async function readDestinations(
   account.add(-body.length);
   free(body);
   const names = (await attributeNames?.load()) ?? noNames;
-  return await inTurns(layOut(message, signal, prefix, outcome, bounds.storedBytesMax, names), account);
+  const sender = { pass, prefix, project: projectOf(request) };
+  const changed = await projects.attributesFor((message[resources] ?? []) as Message[], sender);
+  return await inTurns(
+    layOut(message, signal, prefix, outcome, bounds.storedBytesMax, names, changed),
+    account,
+  );
 }
 
 /** Returns true to keep the secrets of coding agents, and undefined if the sender does not choose. */

@@ -12,8 +12,7 @@ export function consumerService(consumers: Consumers): Served {
     },
 
     async saveConsumer(request, context) {
-      await consumers.save(passOf(context), request, context.signal);
-      return {};
+      return await consumers.save(passOf(context), request, context.signal);
     },
 
     async listConsumers(range, context) {
@@ -31,6 +30,11 @@ function consumerMessage({ lag, ...position }: ConsumerInfo): MessageInitShape<t
   if (lag === undefined) return position;
   return {
     ...position,
-    lag: { entries: BigInt(lag.entries), lowerBound: lag.isLowerBound, seconds: lag.seconds },
+    lag: {
+      entries: BigInt(lag.entries),
+      lowerBound: lag.isLowerBound,
+      seconds: lag.seconds,
+      first: lag.first ?? "",
+    },
   };
 }

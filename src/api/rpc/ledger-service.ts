@@ -18,6 +18,7 @@ import {
 import type { FollowParts } from "./contexts/contexts-follower.ts";
 import { ContextsWatched } from "./contexts/contexts-watched.ts";
 import { followContexts } from "./contexts/follow-contexts.ts";
+import { pageEncoderFor } from "./contexts/follow-messages.ts";
 import { watchContexts } from "./contexts/watch-contexts.ts";
 import { appendInput, contextInfoMessage, loadMessage, streamError, snapshotMessage } from "./messages.ts";
 import { appendAll } from "./acknowledged.ts";
@@ -91,7 +92,12 @@ export function createLedgerService(
     },
 
     followContexts: (request, context) =>
-      followContexts(followParts(context), request, AbortSignal.any([context.signal, draining])),
+      followContexts(
+        followParts(context),
+        request,
+        AbortSignal.any([context.signal, draining]),
+        pageEncoderFor(context.requestHeader),
+      ),
 
     watchContexts: (request, context) =>
       watchContexts(followParts(context), request, AbortSignal.any([context.signal, draining])),

@@ -186,9 +186,9 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       return await listConversations(callOf(parts, context), request);
     },
 
-    async countConversations({ list, quick }, context) {
+    async countConversations({ list, quick, choicesOnly }, context) {
       const { countConversations } = await import("../../answers/count/count-conversations.ts");
-      return await countConversations(callOf(parts, context), list, quick);
+      return await countConversations(callOf(parts, context), list, { quick, choicesOnly });
     },
 
     async *readConversation({ contextId, view, stepRecord }, context) {

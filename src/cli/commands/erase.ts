@@ -113,25 +113,16 @@ export const eraseCommand = serverCommand(grammar, async (session, name, options
 
 /** One entry may stand for a value that `put` has split. It comes last, so that after a failure it still names its parts. */
 async function withParts(
-  { client, io, readFailure, signal }: Session,
+  { client, io, signal }: Session,
   contextId: string,
   entries: ErasedEntries,
 ): Promise<ErasedEntries[]> {
   const { from, to } = typeof entries === "object" ? entries : {};
   if (from === undefined || from !== to) return [entries];
-  const { rangesOfValue } = await import("../../client/value-calls.ts");
-  try {
-    const [entry] = await client.last(contextId, { before: BigInt(from) + 1n, limit: 1, signal });
-    if (entry?.sequence === from) return await rangesOfValue(client, contextId, entry, { signal });
-  } catch (error) {
-    // It only poses as a split value.
-    if (error instanceof TypeError) return [entries];
-    // Who may erase need not be allowed to read, and what is damaged can be erased.
-    const { code, message } = readFailure(error);
-    if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS") throw error;
-    await io.stderr.write(`if entry ${from} is a split value, its parts stay: ${escapeText(message)}\n`);
-  }
-  return [entries];
+  const { rangesOfSequence } = await import("../../client/value-calls.ts");
+  return await rangesOfSequence(client, contextId, BigInt(from), { signal }, async (reason) => {
+    await io.stderr.write(`if entry ${from} is a split value, its parts stay: ${escapeText(reason)}\n`);
+  });
 }
 
 function chosen(name: string, { from, to, whole }: EraseOptions): readonly [string, ErasedEntries] {

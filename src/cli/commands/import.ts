@@ -1,3 +1,4 @@
+import { asError } from "../../core/errors.ts";
 import { serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import type { CheckedSources } from "../import/check/check-sources.ts";
@@ -20,22 +21,24 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     throw new UsageError("--source names one input; import the files one by one");
   const { unzipped } = await import("../import/read/zip-export.ts");
   const { gunzipped } = await import("../import/read/gzip-file.ts");
-  const sources: Source[] = [];
+  const given: Source[] = [];
   const { Spool } = await import("../import/check/spool.ts");
   using spools = new DisposableStack();
   for (const path of files.length === 0 ? ["-"] : files) {
     const source = await describeSource(path, options.source);
-    if (source.realPath !== "") sources.push(...(await unzipped(await gunzipped(source, session.signal))));
-    else sources.push({ ...source, spool: spools.use(new Spool(readInput(io, path))) });
+    if (source.realPath !== "") given.push(...(await unzipped(await gunzipped(source, session.signal))));
+    else given.push({ ...source, spool: spools.use(new Spool(readInput(io, path))) });
   }
-  const checked = await checkFirst(session, options, sources);
+  const { withoutExcludedProjects } = await import("../import/excluded-projects.ts");
+  const wanted = await withoutExcludedProjects(session, given);
+  const { sources, refusals, checked } = await checkFirst(session, options, wanted);
   for (const { spool } of sources) spool?.stopKeeping();
   const { importSource } = await import("../import/import-source.ts");
   const { ContextIndexes } = await import("../import/context-index.ts");
   const { ErasureFinder } = await import("../import/erased/erasure-finder.ts");
   const { ImportReport } = await import("../import/report.ts");
   const { hasRecordFlags } = await import("../import/tables/recognize-table.ts");
-  const report = new ImportReport(options.dryRun);
+  const report = new ImportReport();
   const { dryRun = false } = options;
   const { RedactingAppender } = await import("../import/secrets/redacting-appender.ts");
   const appender = new RedactingAppender(session.client, options.keepSecrets === true);
@@ -53,8 +56,6 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     const { CollisionError } = await import("../import/check/target-check.ts");
     const advice = error instanceof CollisionError ? "" : "; run the command again to continue";
     const message = `stopped with ${countsText(totals)}${advice}`;
-    const warning = report.notices.get("several-users");
-    if (warning !== undefined) await notify(session, "several-users", escapeText(warning));
     if (added + present > 0 && !dryRun) await notify(session, "stopped", message, { added, present });
     throw error;
   } finally {
@@ -74,21 +75,29 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
     ? JSON.stringify({ ...counts, contexts: contexts.size, ...(isReported && report.made) })
     : (dryRun ? `dry run, nothing stored: ${countText(added)}` : countsText(totals)) + contextsText(contexts);
   await io.stdout.write(`${summary}\n`);
+  if (refusals.length > 0)
+    throw new Error(
+      `all inputs are read but ${countText(refusals.length, "transcript", "transcripts")}, to be imported alone: ${asError(refusals[0]).message}`,
+    );
 });
 
+/** Returns the sources that can be imported, and why the others cannot. */
 async function checkFirst(
   session: Session,
   options: ImportOptions,
-  sources: Source[],
-): Promise<CheckedSources> {
+  given: readonly Source[],
+): Promise<{ sources: Source[]; refusals: unknown[]; checked: CheckedSources }> {
   const { checkSources } = await import("../import/check/check-sources.ts");
   const { checkEncodings } = await import("../import/check/check-encodings.ts");
-  {
-    await using progress = new Progress(session.io.stderr, totalBytes(sources));
-    await checkEncodings({ session, options, progress }, sources);
-  }
-  await using progress = new Progress(session.io.stderr, totalBytes(sources));
-  return await checkSources({ session, options, progress }, sources);
+  const { withKnownEnd } = await import("../import/check/pipe-end.ts");
+  await using progress = new Progress(session.io.stderr, totalBytes(given));
+  const run = { session, options, progress };
+  const refused = await checkEncodings(run, given);
+  const refusals = [...refused.values()];
+  if (refused.size > 0 && refused.size === given.length) throw refusals[0];
+  const sources: Source[] = [];
+  for (const source of given) if (!refused.has(source)) sources.push(await withKnownEnd(run, source));
+  return { sources, refusals, checked: await checkSources(run, sources) };
 }
 
 function totalBytes(sources: readonly Source[]): number | undefined {

@@ -7,7 +7,7 @@ import { absoluteFolder } from "../hook/excluded.ts";
 import { notify } from "../notices.ts";
 import { collect, serverOptions } from "../options.ts";
 import { type Session, withSession } from "../session.ts";
-import { hookExclusions } from "../sync/hook-exclusions.ts";
+import { foldersExcludedByHooks } from "../sync/hook-exclusions.ts";
 import type { AgentSummary } from "../sync/summary.ts";
 import { escapeText } from "../text.ts";
 
@@ -67,7 +67,6 @@ async function syncAgents(
   return summaries;
 }
 
-/** A folder that is kept from one agent's hook is as private in the history of the others. */
 async function excludedFolders(session: Session, { exclude = [] }: SyncOptions): Promise<string[]> {
   const given = exclude.map(absoluteFolder);
   for (const folder of given.filter((each) => !existsSync(each)))
@@ -76,9 +75,5 @@ async function excludedFolders(session: Session, { exclude = [] }: SyncOptions):
       "no-folder",
       `--exclude names ${escapeText(folder)}, which does not exist; check its spelling`,
     );
-  const homes = agentHomes(session.io.env);
-  return [
-    ...given,
-    ...agentNames.flatMap((agent) => hookExclusions(agent, homes[agent])).map(absoluteFolder),
-  ];
+  return [...given, ...foldersExcludedByHooks(session.io.env)];
 }

@@ -1,5 +1,5 @@
 /**
- * The rule of `--exclude`, for the hook and `sync`.
+ * The rule of `--exclude`, for the hook, `sync` and `import`.
  *
  * @module
  */

@@ -18,6 +18,11 @@ export function plainPathOf(path: string): string {
   return path.replace(/\.(?:jsonl\.zst|json)$/, ".jsonl");
 }
 
+/** Returns the transcript of a subagent's session, and any other path as it is. */
+export function sessionPathOf(path: string): string {
+  return path.replace(/[/\\]subagents[/\\].+$/, ".jsonl");
+}
+
 /** Returns the folder of Claude Code's long outputs. Subagents use that of their session. */
 export function outputFolderOf(path: string): string {
   return join(path.replace(/(?:(?<=[\da-f-]{36})[/\\]subagents[/\\].+)?\.jsonl$/, ""), "tool-results");

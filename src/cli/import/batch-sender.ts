@@ -13,11 +13,18 @@ export interface FailedBatch {
   readonly error: unknown;
 }
 
+interface Writer extends Pick<RecordWriter, "write"> {
+  /** Returns how many entries the input has for a context, if that is known. */
+  readonly countOf?: (contextId: string) => number | undefined;
+}
+
 const callsMax = 32;
 /** The further the reader is ahead, the more entries of interleaved contexts share a batch. */
 const queuedBytesMax = 64 * 1024 * 1024;
 /** A context has one call at a time, so a longer queue only takes memory. */
 const queuedPerContextMax = 4 * limits.batchEntriesMax;
+/** A queue that has all entries of its context gains nothing from further reading. */
+const wholeQueuesMax = 16 * callsMax;
 const callsBytesMax = 32 * 1024 * 1024;
 const entryOverheadBytes = 400;
 /** A call costs as much as some tens of entries, so a batch that is not full waits up to this long for more. */
@@ -28,7 +35,7 @@ export class BatchSender {
   added = 0;
   present = 0;
   failure: FailedBatch | undefined;
-  readonly #writer: Pick<RecordWriter, "write">;
+  readonly #writer: Writer;
   readonly #signal: AbortSignal;
   readonly #onFailure: () => void;
   /** Of the contexts that have unsent entries or a call. */
@@ -37,13 +44,15 @@ export class BatchSender {
   readonly #lingering = new Set<string>();
   /** Those that wait for their turn, in order. */
   readonly #ready = new Set<string>();
+  /** Those of them whose queues have all their entries. */
+  readonly #whole = new Set<string>();
   #timer: Timer | undefined;
   #calls = 0;
   #callsBytes = 0;
   #queuedBytes = 0;
   #changed = Promise.withResolvers<void>();
 
-  constructor(writer: Pick<RecordWriter, "write">, signal: AbortSignal, onFailure: () => void) {
+  constructor(writer: Writer, signal: AbortSignal, onFailure: () => void) {
     this.#writer = writer;
     this.#signal = signal;
     this.#onFailure = onFailure;
@@ -55,11 +64,14 @@ export class BatchSender {
     const queue = this.#queues.get(contextId);
     if (queue === undefined) this.#queues.set(contextId, [queued]);
     else queue.push(queued);
+    if ((queue?.length ?? 1) === this.#writer.countOf?.(contextId)) this.#whole.add(contextId);
     if (queue === undefined || this.#lingering.has(contextId)) this.#schedule(contextId);
     this.#queuedBytes += bytesOf(queued);
     if (this.#queuedBytes >= queuedBytesMax) this.#endLingering();
     const isFull = (): boolean =>
-      this.#queuedBytes >= queuedBytesMax || (queue?.length ?? 0) >= queuedPerContextMax;
+      this.#queuedBytes >= queuedBytesMax ||
+      this.#whole.size >= wholeQueuesMax ||
+      (queue?.length ?? 0) >= queuedPerContextMax;
     while (isFull() && this.#calls > 0) await this.#changed.promise;
   }
 
@@ -70,7 +82,7 @@ export class BatchSender {
 
   /** Takes a context that has unsent entries and no call. */
   #schedule(contextId: string): void {
-    if ((this.#queues.get(contextId)?.length ?? 0) >= limits.batchEntriesMax) {
+    if (this.#whole.has(contextId) || (this.#queues.get(contextId)?.length ?? 0) >= limits.batchEntriesMax) {
       this.#lingering.delete(contextId);
       this.#ready.add(contextId);
       return this.#startCalls();
@@ -92,6 +104,7 @@ export class BatchSender {
       const [contextId] = this.#ready;
       if (contextId === undefined) return;
       this.#ready.delete(contextId);
+      this.#whole.delete(contextId);
       const queue = this.#queues.get(contextId) ?? [];
       const batch = takeBatch(queue);
       this.#send(contextId, batch, queue).catch(() => {});

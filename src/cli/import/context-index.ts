@@ -13,7 +13,6 @@ import { erasedId, erasureKey } from "../../core/erasure.ts";
 import { hex } from "../../core/hex.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import { summaryKey } from "../../readers/formats/claude/words.ts";
-import { userIn } from "../../readers/formats/message-of.ts";
 import { toolOutputKey } from "../../readers/formats/claude/tool-output.ts";
 import { PossiblePieces } from "./output-keys.ts";
 import { isCallError } from "../session.ts";
@@ -43,6 +42,8 @@ export class ContextIndex {
   readonly #erased = new Map<string, bigint>();
   /** When the erased entries were appended, in order. Empty unless `isWhole`. */
   readonly erasedTimesNs: bigint[] = [];
+  /** When the last of them was appended. */
+  newestErasedNs = 0n;
   isFirstErased = false;
   hasErasureRecord = false;
   /** By group, for each withheld line: the number of erased entries before it. */
@@ -51,8 +52,6 @@ export class ContextIndex {
   firstMessage: number | undefined;
   /** Without the erased ones. */
   messageCount = 0;
-  /** The first user that a stored row or message names. */
-  user: string | undefined;
   readonly #contextId: string;
   readonly #groupsByFingerprint = new DigestTable();
   /** Of a transcript. Most lines are stored as they are, and their fingerprints take a search for secrets. */
@@ -150,6 +149,7 @@ export class ContextIndex {
     if (entry.erased !== undefined) {
       this.#erased.set(hex(entry.erased.retryHash), entry.appendedAtNs);
       this.size += 1;
+      this.newestErasedNs = entry.appendedAtNs;
       this.isFirstErased ||= entry.sequence === 1n;
       if (this.isWhole) this.erasedTimesNs.push(entry.appendedAtNs);
       return;
@@ -168,7 +168,6 @@ export class ContextIndex {
       });
     const json = utf8Of(bytes) ?? "";
     if (!isJsonText(json)) return;
-    if (this.kind === "table" || this.kind === "message") this.user ??= userIn(JSON.parse(json));
     const isWithheld = this.kind === "transcript" && withheldName in metadata;
     const fingerprint = isWithheld
       ? labelDigest(entry)

@@ -1,10 +1,13 @@
-import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
+import type { Fields } from "../../readers/formats/record-fields.ts";
+import { unlessThrown } from "../../core/unless-thrown.ts";
 import { checkAppend, checkContextId } from "../../core/validate.ts";
 import { isLongId } from "../../readers/formats/plain/import.ts";
 import type { Draft, RecordKind } from "../../readers/formats/import-shape.ts";
 import type { ImportOptions } from "./grammar.ts";
-import { isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
+import { type DateOrder, isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
+import { looseName } from "./tables/names.ts";
+import { mayBeDuration, rowTimeOf } from "./tables/row-time.ts";
 
 export interface ImportedEntry {
   readonly contextId: string;
@@ -16,6 +19,8 @@ export interface ImportedEntry {
   readonly kind?: RecordKind | undefined;
   /** The id that the record is recognised by. */
   readonly recordId?: string | undefined;
+  /** True if only its input and its place there tell whether the record is stored. */
+  readonly isKnownByPlace?: boolean;
   /** True for a coding agent's transcript or telemetry, however it is read. */
   readonly isOfAgent?: boolean;
   /** As in `SourceRecord`. */
@@ -40,8 +45,6 @@ const noPayload = new Uint8Array(0);
  * Records with ids are first looked for among the stored ones.
  */
 export class EntryMaker {
-  /** The first value of a usual time field that is no time. */
-  unreadableTime: string | undefined;
   readonly #sourceId: string;
   readonly #options: ImportOptions;
   readonly #counts = new Map<string, number>();
@@ -55,13 +58,13 @@ export class EntryMaker {
   }
 
   /** Throws an Error if a field is missing, or the server would refuse the entry. */
-  make(draft: Draft, formerJson?: string, isOfAgent: boolean = false): ImportedEntry {
+  make(draft: Draft, formerJson?: string, isOfAgent: boolean = false, dateOrder?: DateOrder): ImportedEntry {
     const { key: givenKey, keyField, keyPrefix = "" } = this.#options;
     const contextId = contextIdOf(draft, this.#options);
     const key =
       keyPrefix +
       (keyField === undefined ? (givenKey ?? draft.key) : fieldOf(draft, keyField, "--key-field"));
-    const metadata = this.#metadataOf(draft);
+    const metadata = this.#metadataOf(draft, dateOrder);
     const number = (this.#counts.get(contextId) ?? 0) + 1;
     const idempotencyKey = placeKey(this.#sourceId, this.#skipped + number);
     checkContextId(contextId);
@@ -84,11 +87,34 @@ export class EntryMaker {
       idempotencyKey,
       kind,
       recordId,
+      isKnownByPlace:
+        recordId === undefined && draft.kind !== "transcript" && kind !== "table" && kind !== "chat",
       isOfAgent: isOfAgent || draft.kind === "transcript",
       formerJson,
       otherTimes: draft.otherTimes,
       mayShareId: this.#mayShareId(draft),
     };
+  }
+
+  /** Leaves the place of a record unused, so that later ones keep the keys under which an earlier version stored them. */
+  skip(draft: Draft): void {
+    const contextId = unlessThrown(() => contextIdOf(draft, this.#options)) ?? "";
+    const count = this.#counts.get(contextId);
+    if (count !== undefined) this.#counts.set(contextId, count + 1);
+  }
+
+  /** Returns the texts that may be the time of a record, the likeliest first. */
+  timeTextsOf(draft: Draft): string[] {
+    const { timeField, ignoreField = [] } = this.#options;
+    if (draft.hasOwnTime === true) return [];
+    if (timeField === undefined) {
+      const ignored = ignoreField.map(looseName);
+      return [timeNames, startNames].flatMap((names) =>
+        usualTimes(draft, ignored.length === 0 ? names : names.filter((name) => !ignored.includes(name))),
+      );
+    }
+    const text = draft.fields.text(timeField) ?? draft.outer?.text(timeField);
+    return text === undefined ? [] : [text];
   }
 
   #mayShareId(draft: Draft): boolean {
@@ -111,22 +137,27 @@ export class EntryMaker {
     if (kind === "table" || (kind === "message" && this.#mayShareId(draft))) return kind;
     const hasOwnContext = (this.#options.context ?? this.#options.contextField) === undefined;
     if ((kind === "chat" || kind === "transcript") && hasOwnContext) return kind;
-    // Version 0.3.0 stored some records with other cells or another time, so the server would refuse them as changed.
+    if (id === undefined && kind !== "transcript" && this.#options.merge === true)
+      return kind === "message" && this.#options.context === undefined ? kind : "record";
+    // Earlier versions stored some records with other cells or another time, so the server would refuse them as changed.
     const hasNewTime = (): boolean =>
       time !== undefined &&
-      (usualTimes(draft, timeNames).some(isDayOrMonthFirst) || usualTimes(draft, startNames).length > 0);
+      (usualTimes(draft, timeNames).some(
+        (text) => isDayOrMonthFirst(text) || isoTimeOf(text) === undefined,
+      ) ||
+        usualTimes(draft, startNames).length > 0);
     if (id === undefined && formerJson === undefined && !hasNewTime()) return undefined;
     return kind === "chat" ? "message" : kind === "transcript" ? "record" : kind;
   }
 
-  #metadataOf(draft: Draft): Record<string, string> {
+  #metadataOf(draft: Draft, dateOrder: DateOrder | undefined): Record<string, string> {
     const { idField } = this.#options;
     const id =
       idField === undefined
         ? draft.fields.usual(idNames).find(({ length }) => length <= usualIdLengthMax)
         : draft.fields.text(idField);
     if (idField !== undefined) this.#checkFirst(draft, idField, "--id-field");
-    const time = draft.hasOwnTime === true ? undefined : this.#timeOf(draft);
+    const time = draft.hasOwnTime === true ? undefined : this.#timeOf(draft, dateOrder);
     const metadata = { ...draft.metadata };
     const hasRoom = (): boolean => Object.keys(metadata).length < limits.metadataPairsMax;
     if (time !== undefined && hasRoom()) metadata["time"] ??= time;
@@ -134,20 +165,13 @@ export class EntryMaker {
     return metadata;
   }
 
-  #timeOf(draft: Draft): string | undefined {
-    const { timeField, dateOrder } = this.#options;
-    const { fields, outer } = draft;
-    if (timeField === undefined) {
-      const texts = [...usualTimes(draft, timeNames), ...usualTimes(draft, startNames)];
-      const time = texts.map((text) => isoTimeOf(text, dateOrder)).find((iso) => iso !== undefined);
-      if (time === undefined) this.unreadableTime ??= texts[0];
-      return time;
-    }
-    this.#checkFirst(draft, timeField, "--time-field");
-    const text = fields.text(timeField) ?? outer?.text(timeField);
-    const time = text === undefined ? undefined : isoTimeOf(text, dateOrder);
-    if (text !== undefined && time === undefined) throw new Error(unreadableTimeText(text));
-    return time;
+  #timeOf(draft: Draft, dateOrder: DateOrder | undefined): string | undefined {
+    const { timeField } = this.#options;
+    if (timeField !== undefined) this.#checkFirst(draft, timeField, "--time-field");
+    return this.timeTextsOf(draft)
+      .values()
+      .map((text) => rowTimeOf(text, dateOrder))
+      .find((iso) => iso !== undefined);
   }
 
   /** Later records may lack an id or a time. If the first does, the flag is probably misspelled. */
@@ -170,15 +194,10 @@ export function placeKey(sourceId: string, number: number): string {
   return `import:${sourceId}:${number}`;
 }
 
-export function unreadableTimeText(text: string): string {
-  const order = isDayOrMonthFirst(text)
-    ? "give --date-order dmy if the day comes first or mdy if the month does, or "
-    : "";
-  return `${quote(text)} cannot be read as a time; ${order}write it like 2026-12-24T18:30:00Z, or as seconds since 1970`;
-}
-
 function usualTimes({ fields, outer }: Draft, names: readonly string[]): string[] {
-  return [...fields.usual(names), ...(outer?.usual(names) ?? [])];
+  const isTime = (each: Fields, text: string): boolean =>
+    !mayBeDuration("", text) || each.usual(names.filter((name) => !mayBeDuration(name, text))).includes(text);
+  return [fields, outer].flatMap((each) => each?.usual(names).filter((text) => isTime(each, text)) ?? []);
 }
 
 function fieldOf({ fields, outer }: Draft, path: string, flag: string): string {

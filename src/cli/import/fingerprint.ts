@@ -7,7 +7,7 @@ import type { RecordKind } from "../../readers/formats/import-shape.ts";
 import { withoutFileReferences } from "../resume/file-references.ts";
 import { comparedFormOf } from "./secrets/comparison.ts";
 
-/** The metadata with a row's date as it is written, if that may have the day or the month first. */
+/** The metadata in which earlier versions kept a row's date as it is written, if that may have the day or the month first. */
 export const writtenTimeName = "written_time";
 
 /** A record of the input, or a stored entry. */
@@ -48,13 +48,23 @@ export function isConversationEntry(kind: RecordKind, key: string): boolean {
 function comparedParts(kind: RecordKind, record: Compared): string[] {
   if (kind === "table") return comparedCells(record);
   const { key, id = "", json } = record;
-  if (kind !== "chat" && !(kind === "message" && isLongId(id))) return [json];
+  if (kind !== "chat" && kind !== "message") return [json];
   const fields = new Fields(json);
+  if (kind === "message" && !isLongId(id)) return fields.members.size === 0 ? [json] : givenMembers(fields);
   const membersOf = (names: readonly string[]): string[] =>
     names.flatMap((name) => fields.members.get(name) ?? []);
   if (isConversationEntry(kind, key)) return membersOf(["name", "title"]);
   const contents = membersOf(fields.text("text") === undefined ? contentNames : ["text"]);
   return contents.length === 0 ? [json] : [...membersOf(["role", "sender"]), ...contents];
+}
+
+/** Versions differ in the usage that they make of a row's cells, and in the cells that they keep under another name. */
+function givenMembers({ members }: Fields): string[] {
+  return [...members]
+    .map(([name, json]) => [name.replace(/^original_/, ""), json] as const)
+    .filter(([name]) => name !== "usage")
+    .map(([name, json]) => `[${JSON.stringify(name)},${json}]`)
+    .toSorted();
 }
 
 /** Flags decide the role and the user of a row, and the next export may have another status in its other cells. */

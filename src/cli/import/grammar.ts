@@ -23,7 +23,7 @@ export const grammar = {
     "--id-field <FIELD>": "the field for the metadata id, if it is not id, uuid or the like",
     "--time-field <FIELD>": "the field for the metadata time, if it is not time, timestamp or the like",
     "--conversation-field <FIELD>": {
-      help: "the column of a chat table that tells its conversations apart",
+      help: "the column of a chat table that tells its conversations apart, or several with commas",
       conflicts: ["context", "contextField"],
     },
     "--user-field <FIELD>": "the column with the user of a conversation",
@@ -39,6 +39,11 @@ export const grammar = {
     },
     "--user-role <NAMES>": { help: "the speakers that are the user, separated by commas", parse: namesOf },
     "--assistant-role <NAMES>": { help: "the speakers that answer, separated by commas", parse: namesOf },
+    "--ignore-field <FIELDS>": {
+      help: "columns that are stored, but not read as a time, tokens or the like; separated by commas",
+      parse: namesOf,
+    },
+    "--merge": "take chats with one id for one chat, and records that equal stored ones for those",
     "--dry-run": "say what the input would become, and check it if a server answers; stores nothing",
     "--format <FORMAT>": { help: "recognised unless given", choices: ["jsonl", "json", "csv"] },
     "--shape <SHAPE>": {
@@ -82,7 +87,7 @@ Each record becomes an entry with a JSON payload. Without flags the context is t
 Chat tables, the exports of ChatGPT and Claude (also as zip files), those of Open WebUI and Langfuse, OTLP JSON files, ShareGPT files, and transcripts of Claude Code, Codex and Gemini CLI get contexts and keys of their own.
 The output of dump is copied with its sequences, times and causes, which needs the scopes read and load.
 
-If chats would land in the conversation of another user, nothing is stored: give each source of chats its own --prefix.
+All files are checked first. At a fault or a doubt nothing is stored, and the message names the remedy.
 
 Run the same command again after a failure, when the file has grown, or on the next export: it adds only the missing records.`,
 } as const satisfies Grammar;

@@ -15,17 +15,17 @@ import { isCallError, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 import { BatchSender, type FailedBatch } from "./batch-sender.ts";
 import type { CheckedSources } from "./check/check-sources.ts";
-import { type Input, isChecked } from "./check/claims.ts";
+import { type Input, inputOf } from "./check/claims.ts";
 import { CollisionError } from "./check/target-check.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
-import { EntryMaker, type ImportedEntry, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import type { ErasureFinder } from "./erased/erasure-finder.ts";
-import { hasEntries, isStored } from "./is-stored.ts";
+import { hasEntries } from "./is-stored.ts";
 import { unpackedPath } from "./read/gzip-file.ts";
 import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
+import { readEntries } from "./read-entries.ts";
 import { RecordWriter } from "./record-writer.ts";
 import {
   chatListNameOf,
@@ -34,14 +34,12 @@ import {
   isExportedChat,
 } from "../../readers/formats/plain/import.ts";
 import { openWebUiChatOf } from "../../readers/formats/plain/open-webui-import.ts";
-import type { Draft } from "../../readers/formats/import-shape.ts";
 import { Fields } from "../../readers/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
-import { hasAgentTelemetry } from "./secrets/agent-telemetry.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import { bytesOf, encodingRefusal, type Source } from "./source.ts";
-import { hasPlainExport, staysPlain } from "./stays-plain.ts";
+import { checkEarlierTitle, hasPlainExport, staysPlain } from "./stays-plain.ts";
 import { hasChatFlags } from "./tables/layout.ts";
 import { recognizeTable } from "./tables/recognize-table.ts";
 import { importToolOutputs, isTranscript, transcriptRecords } from "./transcript-source.ts";
@@ -68,12 +66,6 @@ export interface InputRun {
   readonly isQuiet?: boolean;
 }
 
-export interface EntryTaker {
-  readonly isDone: () => boolean;
-  readonly take: (entry: ImportedEntry, draft: Draft, line: number) => Promise<void> | void;
-  readonly tellOnce?: (notice: string, line: number, message: string) => Promise<void>;
-}
-
 export interface ImportRun extends InputRun, CheckedSources {
   readonly totals: Totals;
   readonly report: ImportReport;
@@ -82,26 +74,29 @@ export interface ImportRun extends InputRun, CheckedSources {
   readonly appender: RedactingAppender;
 }
 
-/** Adds to the totals also if it fails. All records before a bad one are stored. */
+/** Adds to the totals also if it fails. */
 export async function importSource(run: ImportRun, source: Source): Promise<void> {
   const { session, totals } = run;
   const isFile = source.realPath !== "" && source.unzip === undefined;
-  const writer = new RecordWriter(
-    run.appender,
-    run.indexes,
-    isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
-  );
+  const input = run.inputs.get(source);
+  const countOf = (contextId: string): number | undefined =>
+    input && run.check.claims.find(input, contextId)?.entries;
+  const writer = new RecordWriter(run.appender, run.indexes, {
+    findErasures: isFile ? (contextId) => run.erasures.find(contextId, source.realPath) : undefined,
+    countOf,
+    merges: run.options.merge,
+  });
   let arriving: Input | undefined;
   const write: RecordWriter["write"] = async (contextId, entries, signal) => {
     if (arriving !== undefined) await run.check.checkBatch(arriving, contextId, entries);
     return run.options.dryRun === true ? entries.length : await writer.write(contextId, entries, signal);
   };
   // A pipe may stay silent for long, and the failure must not wait for its next line.
-  const sender = new BatchSender({ write }, session.signal, () => session.io.stdin.close());
-  const onChats = (sourceId: string): void => {
-    if (run.unchecked.has(source)) arriving = { label: source.label, sourceId };
+  const sender = new BatchSender({ write, countOf }, session.signal, () => session.io.stdin.close());
+  const onFirst = (first: Input): void => {
+    if (run.unchecked.has(source) && first.isChat) arriving = first;
   };
-  const readFault = await queueEntries(run, source, sender, onChats).then(() => undefined, asError);
+  const readFault = await queueEntries(run, source, sender, onFirst).then(() => undefined, asError);
   await sender.drain();
   totals.added += sender.added;
   totals.present += sender.present;
@@ -121,12 +116,12 @@ export function explainReadFault(source: Source, fault: unknown): unknown {
   return fault instanceof InputError || isCallError(fault) ? fault : new InputError(source.path, fault);
 }
 
-/** `onChats` is called before the first entry of an input whose conversations need a check. */
+/** `onFirst` is called before the first entry. */
 async function queueEntries(
   run: ImportRun,
   source: Source,
   sender: BatchSender,
-  onChats: (sourceId: string) => void,
+  onFirst: (input: Input) => void,
 ): Promise<void> {
   const { totals } = run;
   const recognized = await recognizeWithTables(run, source, await recordsOf(run, source));
@@ -141,45 +136,17 @@ async function queueEntries(
   let isFirst = true;
   await readEntries(run, recognized, {
     tellOnce,
+    dateOrder: run.dateOrders.get(source),
+    isArriving: source.mayNeverEnd === true,
     isDone: () => sender.failure !== undefined,
     async take(entry, draft, line) {
-      if (isFirst && isChecked(draft, entry)) onChats(recognized.sourceId);
+      if (isFirst) onFirst(inputOf(source, recognized.sourceId, draft, entry));
       isFirst = false;
       run.report.addEntry(entry, draft, source.label, line);
       if (!totals.contexts.has(entry.contextId)) totals.contexts.add(Buffer.from(entry.contextId).toString());
       await sender.push({ entry, line });
     },
   });
-}
-
-/** Throws {@link LineError} at a bad record. */
-export async function readEntries(
-  run: InputRun,
-  recognized: Recognized,
-  { isDone, take, tellOnce }: EntryTaker,
-): Promise<void> {
-  const maker = new EntryMaker(recognized.sourceId, run.options);
-  let keepsSpaces: boolean | undefined;
-  let hasToldTime = false;
-  for await (const record of recognized.records) {
-    keepsSpaces ??= await hasSpacedContexts(run, recognized, record);
-    const { line, notice } = record;
-    const json = keepsSpaces ? (record.formerJson ?? record.json) : record.json;
-    const formerJson = keepsSpaces ? undefined : record.formerJson;
-    if (isDone() || run.session.signal.aborted) return;
-    if (notice !== undefined) await tellOnce?.(notice.name, line, notice.message);
-    const isOfAgent = recognized.isTranscript === true || hasAgentTelemetry(json);
-    try {
-      for (const draft of recognized.shape(json))
-        await take(maker.make(draft, draft.formerJson ?? formerJson, isOfAgent), draft, line);
-    } catch (error) {
-      throw new LineError(line, asError(error).message, { cause: error });
-    }
-    if (hasToldTime || maker.unreadableTime === undefined) continue;
-    hasToldTime = true;
-    const cause = unreadableTimeText(maker.unreadableTime);
-    await tellOnce?.("time", line, `${cause}. Such records are stored without meta.time`);
-  }
 }
 
 /** For a source that is no transcript, and that may not be read to its end. `recognized` is undefined if it has no records. */
@@ -203,9 +170,7 @@ function plainRecordsOf(
   source: Source,
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncIterable<SourceRecord> {
-  return readRecords(bytes, unpackedPath(source), run.options, ({ name, message }) =>
-    tell(run, name, `${source.label}, ${message}`),
-  );
+  return readRecords(bytes, unpackedPath(source), run.options);
 }
 
 async function recognizeWithTables(
@@ -220,6 +185,7 @@ async function recognizeWithTables(
   } = await peek(input, () => true);
   const usual = await recognizeWithChats(run, source, all);
   if (first === undefined || usual === undefined) return undefined;
+  await checkEarlierTitle(run, source, first);
   // The erased lines of a transcript are looked up through its file and its neighbours.
   if (source.unzip !== undefined && ["claude", "agent"].includes(usual.name))
     throw new Error("a coding agent's transcript must be unpacked first, with gunzip");
@@ -280,20 +246,6 @@ async function recognizeWithChats(
     : `the chats in the field ${quote(listName ?? "")} are stored in one entry; for an entry per message import that list alone`;
   if (isChat || listName !== undefined) await tell(run, "whole-chats", `${source.label}: ${notice}`);
   return { ...usual, records: all };
-}
-
-/** Tells if version 0.3.0 began this import, and named contexts after cells as they are written. Other names would double it. */
-async function hasSpacedContexts(
-  { session, options }: InputRun,
-  { sourceId }: Recognized,
-  { json, formerJson }: SourceRecord,
-): Promise<boolean> {
-  if (options.contextField === undefined || formerJson === undefined) return false;
-  const [context, former] = [json, formerJson].map((text) =>
-    new Fields(text).text(options.contextField ?? ""),
-  );
-  if (former === undefined || former === context || options.dryRun === true) return false;
-  return await isStored(session, (options.prefix ?? "") + former, placeKey(sourceId, 1));
 }
 
 export async function* countedBytes(

@@ -6,12 +6,17 @@ import type { Finding } from "./erased/erasure-finder.ts";
 import type { LineFilter } from "./erased/line-filter.ts";
 import { isLongId } from "../../readers/formats/plain/import.ts";
 import type { RecordKind } from "../../readers/formats/import-shape.ts";
-import { userIn } from "../../readers/formats/message-of.ts";
-import { parseJson } from "../../readers/formats/values.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";
 import { StoredRecords } from "./stored-records.ts";
 
-type FindErasures = (contextId: string) => Promise<Finding>;
+export interface WritingOptions {
+  /** Undefined for an input that can be read only once. */
+  readonly findErasures?: ((contextId: string) => Promise<Finding>) | undefined;
+  /** Returns how many entries the input has for a context, if that is known. */
+  readonly countOf?: (contextId: string) => number | undefined;
+  /** As in `StoredRecords`. */
+  readonly merges?: boolean | undefined;
+}
 
 /** Appends the records of one input that the ledger does not have. */
 export class RecordWriter {
@@ -21,12 +26,13 @@ export class RecordWriter {
   readonly #indexes: ContextIndexes;
   /** Undefined for a context that the caller may not read. */
   readonly #stored = new Map<string, StoredRecords | undefined>();
-  readonly #findErasures: FindErasures | undefined;
+  /** The number of entries that are still to come, by context. After the last, its stored records are dropped. */
+  readonly #left = new Map<string, number>();
+  readonly #options: WritingOptions;
   readonly #findings = new Map<string, Promise<Finding>>();
 
-  /** `findErasures` is undefined for an input that can be read only once. */
-  constructor(appender: RedactingAppender, indexes: ContextIndexes, findErasures?: FindErasures) {
-    this.#findErasures = findErasures;
+  constructor(appender: RedactingAppender, indexes: ContextIndexes, options: WritingOptions = {}) {
+    this.#options = options;
     this.#appender = appender;
     this.#indexes = indexes;
   }
@@ -58,51 +64,21 @@ export class RecordWriter {
         );
       return { ...entry, payload, metadata, idempotencyKey };
     });
-    const added = await this.#appender.append(contextId, values, signal);
-    if (stored !== undefined) this.#checkSamePerson(contextId, stored, entries, added);
-    if (
-      added > 0 &&
-      (kind === "record" || kind === "message") &&
-      stored?.hasErased === true &&
-      stored.hasMoved
-    )
-      this.#tell(
-        "moved",
-        `${quote(contextId)} has erased entries, and the records have moved since their import; check that no erased one was added again`,
-      );
-    return added;
+    this.#countDown(contextId, entries.length);
+    return await this.#appender.append(contextId, values, signal);
   }
 
-  /** Two tables may give one id to the chats of different people. */
-  #checkSamePerson(
-    contextId: string,
-    stored: StoredRecords,
-    entries: readonly ImportedEntry[],
-    added: number,
-  ): void {
-    const remedy = "if each file counts its own ids, give each its own --prefix";
-    const users =
-      stored.user === undefined ? [] : entries.flatMap(({ payload }) => userIn(parseJson(payload)) ?? []);
-    if (users.some((user) => user !== stored.user))
-      this.#tell(
-        "other-user",
-        `warning: ${quote(contextId)} has the messages of another user already; ${remedy}`,
-      );
-    else if (
-      added > 0 &&
-      users.length === 0 &&
-      stored.isContinued &&
-      entries.some(({ mayShareId }) => mayShareId)
-    )
-      this.#tell(
-        "continued",
-        `warning: messages are added to conversations that have others, maybe of other people, such as ${quote(contextId)}; ${remedy}`,
-      );
+  #countDown(contextId: string, count: number): void {
+    const left = (this.#left.get(contextId) ?? this.#options.countOf?.(contextId) ?? Infinity) - count;
+    if (left <= 0) {
+      this.#left.delete(contextId);
+      this.#stored.delete(contextId);
+    } else if (left < Infinity) this.#left.set(contextId, left);
   }
 
   async #filterOf(contextId: string): Promise<LineFilter | undefined> {
-    if (this.#findErasures === undefined) return undefined;
-    return (await this.#findings.getOrInsertComputed(contextId, this.#findErasures)).filter;
+    const { findErasures } = this.#options;
+    return findErasures && (await this.#findings.getOrInsertComputed(contextId, findErasures)).filter;
   }
 
   #keyIfNew(stored: StoredRecords, entry: ImportedEntry): string | undefined {
@@ -112,10 +88,15 @@ export class RecordWriter {
         "erased",
         `records that stand in the place of erased entries are not imported, as in ${quote(entry.contextId)}`,
       );
-    if (verdict === "moved" && entry.kind === "record" && !isLongId(entry.recordId ?? ""))
+    if (
+      verdict === "moved" &&
+      entry.kind === "record" &&
+      entry.recordId !== undefined &&
+      !isLongId(entry.recordId)
+    )
       this.#tell(
         "repeated",
-        `records that equal stored ones with their id are not added again, such as ${quote(entry.recordId ?? "")} in ${quote(entry.contextId)}; ` +
+        `records that equal stored ones with their id are not added again, such as ${quote(entry.recordId)} in ${quote(entry.contextId)}; ` +
           "if each file counts its own ids, give each its own --source NAME",
       );
     if (typeof verdict === "string") return undefined;
@@ -129,7 +110,7 @@ export class RecordWriter {
 
   async #load(contextId: string, kind: RecordKind, signal: AbortSignal): Promise<StoredRecords | undefined> {
     try {
-      return new StoredRecords(await this.#indexes.read(contextId, kind, signal));
+      return new StoredRecords(await this.#indexes.read(contextId, kind, signal), 0, this.#options.merges);
     } catch (error) {
       if (readFailure(error).code !== "PERMISSION_DENIED") throw error;
       this.#tell(

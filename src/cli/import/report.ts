@@ -12,7 +12,10 @@ import { plainFactsOf } from "../../readers/formats/plain/reader.ts";
 import { frameworkOf } from "../../readers/formats/recognise.ts";
 import { userIn } from "../../readers/formats/message-of.ts";
 import type { Fields } from "../../readers/formats/record-fields.ts";
+import { parseJson } from "../../readers/formats/values.ts";
 import { quote } from "../../core/errors.ts";
+import { asObject, firstText } from "../../core/json-values.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { countText } from "../text.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
 import { columnFlagsText } from "./tables/layout.ts";
@@ -33,27 +36,17 @@ export class ImportReport {
   /** True if plain records have the columns or the sentences of a chat. */
   mayHaveChats = false;
   readonly traces = new TraceTally();
-  /** The first user of each conversation. */
-  readonly #conversations = new Map<string, string | undefined>();
+  readonly #conversations = new Set<string>();
   readonly #users = new Set<string>();
-  /** The conversations with several users. */
-  readonly #shared = new Set<string>();
   /** Their entries are messages or the framework's bookkeeping. */
   readonly #frameworkContexts = new Set<string>();
   /** By context, the records before its first message. */
   readonly #tried = new Map<string, number>();
   /** The user in the fields of the chat whose messages follow. */
   #opening: { readonly contextId: string; readonly user: string | undefined } | undefined;
-  /** The first input of each conversation with a short id. Only a dry run has it, as an import compares the stored messages. */
-  readonly #inputs: Map<string, string> | undefined;
-  #inSeveralInputs: string | undefined;
   #withoutMessage = 0;
   #firstWithoutMessage = "";
   #hasTable = false;
-
-  constructor(isDryRun = false) {
-    this.#inputs = isDryRun ? new Map() : undefined;
-  }
 
   get made(): Made {
     return {
@@ -66,18 +59,6 @@ export class ImportReport {
   /** The texts of the report by the names of their notices, the summary last. */
   get notices(): Map<string, string> {
     const notices = new Map<string, string>();
-    const [shared] = this.#shared;
-    if (shared !== undefined)
-      notices.set(
-        "several-users",
-        `warning: ${countText(this.#shared.size, "conversation has", "conversations have")} the messages of several users, such as ${quote(shared)}; ` +
-          "--conversation-field names the column that tells the chats apart, and --prefix keeps files apart",
-      );
-    else if (this.#inSeveralInputs !== undefined)
-      notices.set(
-        "several-files",
-        `warning: several files have messages for one conversation, such as ${quote(this.#inSeveralInputs)}; if each file counts its own ids, give each its own --prefix`,
-      );
     if (this.#withoutMessage > 0)
       notices.set(
         "no-message",
@@ -97,13 +78,8 @@ export class ImportReport {
   }
 
   addConversation(id: string, user: string | undefined): void {
-    const known = this.#conversations.get(id);
-    if (!this.#conversations.has(id)) this.#conversations.set(copyOf(id), undefined);
-    if (user === undefined || user === known) return;
-    const name = copyOf(user);
-    this.#users.add(name);
-    if (known === undefined) this.#conversations.set(id, name);
-    else this.#shared.add(copyOf(id));
+    if (!this.#conversations.has(id)) this.#conversations.add(copyOf(id));
+    if (user !== undefined && !this.#users.has(user)) this.#users.add(copyOf(user));
   }
 
   /** `label` names the input. */
@@ -111,9 +87,7 @@ export class ImportReport {
     const { contextId } = entry;
     if (kind === "transcript")
       return this.addConversation(contextId.replace(/\/subagents(?:\/|%2F).*/s, ""), undefined);
-    if (kind === undefined && this.#addFrameworkEntry(entry)) return;
-    if (entry.mayShareId === true && (this.#inputs?.getOrInsert(copyOf(contextId), label) ?? label) !== label)
-      this.#inSeveralInputs ??= contextId;
+    if (kind === undefined && (this.#addTraceEntry(entry) || this.#addFrameworkEntry(entry))) return;
     const isRow = kind === "table" || (kind === "message" && outer === undefined);
     const tried = this.#conversations.has(contextId) ? 0 : (this.#tried.get(contextId) ?? 0);
     const facts = kind !== "record" || tried < triedRecordsMax ? plainFactsOf(entry) : undefined;
@@ -130,6 +104,22 @@ export class ImportReport {
       if (this.#withoutMessage <= triedRecordsMax)
         this.mayHaveChats ||= kind === "record" ? looksLikeChat(fields) : kind !== undefined;
     }
+  }
+
+  /** Returns false unless the entry of a dump is a span, a log record or the pointer to a trace. */
+  #addTraceEntry({ contextId, key, payload }: ImportedEntry): boolean {
+    if (key === "trace")
+      return tracePrefixOf(firstText(asObject(parseJson(payload))["context"]) ?? "") !== undefined;
+    const isOfTrace = tracePrefixOf(contextId) !== undefined;
+    const isTelemetry =
+      (key === "span" || key === "log") && (isOfTrace || "resource" in asObject(parseJson(payload)));
+    if (isTelemetry)
+      this.traces.add({
+        contextId,
+        traceId: isOfTrace ? contextId.slice(-32) : "",
+        items: [{ key, payload }],
+      });
+    return isTelemetry;
   }
 
   /** Returns false for an entry of a dump whose context no framework has written. */

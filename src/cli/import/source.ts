@@ -24,6 +24,8 @@ export interface Source {
   readonly unzip?: () => AsyncIterable<Uint8Array>;
   /** Has the bytes of a pipe. */
   readonly spool?: Spool;
+  /** True for JSON Lines from a pipe that has stayed open. */
+  readonly mayNeverEnd?: boolean;
 }
 
 /** `givenName` takes the place of the real path as the name. Throws {@link InputError}. */

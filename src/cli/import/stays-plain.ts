@@ -4,13 +4,17 @@
  * @module
  */
 
+import { quote } from "../../core/errors.ts";
+import { Fields } from "../../readers/formats/record-fields.ts";
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
 import type { ImportOptions } from "./grammar.ts";
 import { placeKey } from "./entry-maker.ts";
 import type { InputRun } from "./import-source.ts";
 import { hasEntries, isStored } from "./is-stored.ts";
+import type { SourceRecord } from "./read/record.ts";
 import type { Recognized } from "./shapes/recognize.ts";
 import type { Source } from "./source.ts";
+import { looseName } from "./tables/names.ts";
 import { hasRecordFlags } from "./tables/recognize-table.ts";
 
 /** Tells if an export of the same name, from any folder and with any beginning, is stored as plain records. An erased one may have been. */
@@ -25,6 +29,28 @@ export async function hasPlainExport(
     const json = key === "record" ? (utf8Of(payload) ?? "") : "";
     return (erased !== undefined && countsErased) || (isJsonText(json) && isAlike(json));
   });
+}
+
+/** Throws an Error if an earlier version has taken the title of this table for its header. Its rows would be stored again. */
+export async function checkEarlierTitle(
+  { session, options }: InputRun,
+  { stem }: Source,
+  { titleCell }: SourceRecord,
+): Promise<void> {
+  const context = options.context ?? stem;
+  if (titleCell === undefined || context === undefined || options.dryRun === true) return;
+  const contextId = (options.prefix ?? "") + context;
+  const hasTitle = await hasEntries(session, contextId, ({ payload }) => {
+    const json = utf8Of(payload) ?? "";
+    return (
+      isJsonText(json) &&
+      new Fields(json).members.keys().some((name) => looseName(name) === looseName(titleCell))
+    );
+  });
+  if (hasTitle)
+    throw new Error(
+      `an earlier import took the title for the header, and stored the rows so in ${quote(contextId)}; erase that context, or give another --prefix`,
+    );
 }
 
 export function hasPlainFlags(options: ImportOptions): boolean {

@@ -7,6 +7,7 @@
 import { hash } from "node:crypto";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { fieldTimeNs } from "../../core/field-time.ts";
+import { isLongId } from "../../readers/formats/plain/import.ts";
 import { isStandIn } from "../resume/stand-ins.ts";
 import type { ContextIndex } from "./context-index.ts";
 import type { ImportedEntry } from "./entry-maker.ts";
@@ -21,8 +22,6 @@ export type Verdict =
 const offsetMaxNs = 14n * 3600n * 1_000_000_000n;
 
 export class StoredRecords {
-  /** True once a record was found that another input has stored, or this one at another place. */
-  hasMoved = false;
   /** True once a message is new although the input lacks stored ones, so that they may be of another chat. */
   isContinued = false;
   readonly #index: ContextIndex;
@@ -33,21 +32,31 @@ export class StoredRecords {
   /** When the erased entries were appended that no record has matched yet, in order. */
   readonly #erasedTimesNs: bigint[];
   readonly #skewNs: bigint;
+  readonly #merges: boolean;
+  /** True once a record was found that another input has stored, or this one at another place. */
+  #hasMoved = false;
+  /** True once a record is new that is not younger than all erased entries. */
+  #hasOldNews = false;
   #hasMessages = false;
   #hasNewMessages = false;
   #foundMessages = 0;
-  /** True once a message was found with its time of day. Equal words alone may be the greeting of every chat. */
+  /** True once a message was found with its time of day or its long id. Equal words alone may be the greeting of every chat. */
   #isSameChat = false;
 
-  /** `skewMs` is how far the times of the records may be ahead of the ledger's clock. */
-  constructor(index: ContextIndex, skewMs = 0) {
+  /**
+   * `skewMs` is how far the times of the records may be ahead of the ledger's clock. With `merges`, records without ids are
+   * recognised by their contents.
+   */
+  constructor(index: ContextIndex, skewMs = 0, merges: boolean = false) {
+    this.#merges = merges;
     this.#skewNs = BigInt(skewMs) * 1_000_000n;
     this.#index = index;
     this.#erasedTimesNs = [...index.erasedTimesNs];
   }
 
-  get user(): string | undefined {
-    return this.#index.user;
+  /** True if a new record may be an erased one, which has lost its id and is no longer at its place. */
+  get mayRevive(): boolean {
+    return this.#hasMoved && this.#hasOldNews;
   }
 
   get hasErased(): boolean {
@@ -60,8 +69,11 @@ export class StoredRecords {
     if (verdict === "erased" || isConversationEntry(this.#index.kind, entry.key)) return verdict;
     if (typeof verdict === "string") {
       this.#foundMessages += 1;
-      this.#isSameChat ||= this.#rowTimeOf(entry)?.includes(":") === true;
-    } else this.isContinued ||= !this.#isSameChat && this.#foundMessages < this.#index.messageCount;
+      this.#isSameChat ||= this.#rowTimeOf(entry)?.includes(":") === true || isLongId(entry.recordId ?? "");
+    } else {
+      this.isContinued ||= !this.#isSameChat && this.#foundMessages < this.#index.messageCount;
+      this.#hasOldNews ||= this.hasErased && timeNsOf(entry) <= this.#index.newestErasedNs + offsetMaxNs;
+    }
     return verdict;
   }
 
@@ -73,7 +85,7 @@ export class StoredRecords {
     const id = entry.recordId;
     const atPlace = this.#index.storedUnder(entry.idempotencyKey);
     const groups = this.#index.hasRecords ? this.#groupsOf(entry) : [];
-    if (id === undefined && !this.#index.isWhole) {
+    if (id === undefined && !this.#index.isWhole && !this.#merges) {
       const isPresent = atPlace !== undefined && groups.includes(atPlace);
       return isPresent ? "present" : { idempotencyKey: entry.idempotencyKey, isChanged: false };
     }
@@ -83,14 +95,14 @@ export class StoredRecords {
       // An input that begins with another message continues the conversation, and does not repeat it.
       const isRepeated =
         atPlace !== undefined || this.hasErased || groups.includes(this.#index.firstMessage ?? -1);
-      this.#hasNewMessages = ["chat", "table"].includes(this.#index.kind) && !isRepeated;
+      this.#hasNewMessages = ["chat", "table", "message"].includes(this.#index.kind) && !isRepeated;
     }
     // A second "yes" without an id is a new message, unless all before it were stored too.
     const isTimed = this.#rowTimeOf(entry) !== undefined;
-    const mayBeStored = id !== undefined || isTimed || !this.#hasNewMessages;
+    const mayBeStored = id !== undefined || isTimed || !this.#hasNewMessages || this.#index.kind === "record";
     const found = mayBeStored ? groups.find((group) => this.#take(group)) : undefined;
     if (found !== undefined) {
-      this.hasMoved ||= found !== atPlace;
+      this.#hasMoved ||= found !== atPlace;
       return found === atPlace ? "present" : "moved";
     }
     if (this.#takeWithheld(entry, atPlace)) return "present";
@@ -143,10 +155,10 @@ export class StoredRecords {
   }
 
   /** An erased entry has lost its id. It stands for the first unknown record that is not younger than it. */
-  #takeErased({ metadata, idempotencyKey }: ImportedEntry): boolean {
+  #takeErased(entry: ImportedEntry): boolean {
     if (!this.hasErased) return false;
-    const givenNs = fieldTimeNs(metadata["time"] ?? "") ?? 0n;
-    const placeNs = this.#index.erasedUnder(idempotencyKey);
+    const givenNs = timeNsOf(entry);
+    const placeNs = this.#index.erasedUnder(entry.idempotencyKey);
     // In the very place of an erased entry, a local time or one in the future does not prove that the record is new.
     const isDoubtful =
       placeNs !== undefined &&
@@ -165,4 +177,9 @@ export class StoredRecords {
     this.#versions.set(prefix, version);
     return prefix + version;
   }
+}
+
+/** Returns 0 for a record without a time. */
+function timeNsOf({ metadata }: ImportedEntry): bigint {
+  return fieldTimeNs(metadata["time"] ?? "") ?? 0n;
 }

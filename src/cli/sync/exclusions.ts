@@ -5,6 +5,8 @@ import { projectNameOf } from "../../readers/files/paths.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isExcluded } from "../hook/excluded.ts";
 import { TranscriptFile } from "../hook/transcript-file.ts";
+import type { TranscriptHead } from "../import/transcript-head.ts";
+import type { HistoryFile } from "./history.ts";
 
 const hashedFoldersMax = 50_000;
 const workingFolder = /"cwd": ?("(?:[^"\\]|\\.)*")/;
@@ -21,15 +23,25 @@ export class Exclusions {
     );
   }
 
-  /** `folders` are those in which the agent is known to have worked. */
-  has(transcript: string, folders: readonly string[], projectHash: string | undefined): boolean {
+  /** `main` is the transcript of a subagent's session, or `path`. `known` are further folders in which the agent has worked. */
+  async has(
+    { path, main }: Pick<HistoryFile, "path" | "main">,
+    head: TranscriptHead,
+    known: readonly string[],
+  ): Promise<boolean> {
+    const folders = [...known, ...(head.folder === undefined ? [] : [head.folder])];
+    if (this.#hasStart(main, folders, head.projectHash)) return true;
+    return (await this.#wasEnteredIn(main)) || (await this.#wasEnteredIn(path));
+  }
+
+  #hasStart(transcript: string, folders: readonly string[], projectHash: string | undefined): boolean {
     if (folders.length > 0) return isExcluded(folders, this.#folders);
     if (projectHash !== undefined) return this.#hasHash(projectHash);
     return this.#hasProjectName(basename(dirname(transcript)));
   }
 
   /** Tells if the agent has changed into an excluded folder at any line of a transcript. */
-  async wasEnteredIn(transcript: string): Promise<boolean> {
+  async #wasEnteredIn(transcript: string): Promise<boolean> {
     if (this.#folders.length === 0) return false;
     return await this.#enteredByPath.getOrInsertComputed(transcript, async () =>
       isExcluded(await workingFoldersIn(transcript), this.#folders),

@@ -98,10 +98,7 @@ export class HistorySync implements AsyncDisposable {
     const head = await readTranscriptHead(path);
     if (head === undefined) return await this.#skip(path, "it does not begin like a transcript");
     const note = await this.#noteOf(agent, main, path === main ? head.folder : await folderIn(main));
-    const folders = [...note.folders, ...(head.folder === undefined ? [] : [head.folder])];
-    if (this.#exclusions.has(main, folders, head.projectHash)) return "excluded";
-    for (const transcript of [main, path])
-      if (await this.#exclusions.wasEnteredIn(transcript)) return "excluded";
+    if (await this.#exclusions.has({ path, main }, head, note.folders)) return "excluded";
     if (await isStoredWhole(this.#session, path))
       return await this.#skip(path, `an earlier import has stored it as one entry of ${parse(path).name}`);
     if (this.#options.dryRun) return "read";

@@ -8,7 +8,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { filesBelow } from "../files-below.ts";
 import type { AgentName } from "../hook/agents.ts";
-import { isPacked, plainPathOf } from "../hook/transcript-paths.ts";
+import { isPacked, plainPathOf, sessionPathOf } from "../hook/transcript-paths.ts";
 
 export interface HistoryFile {
   readonly agent: AgentName;
@@ -44,7 +44,7 @@ export function historyOf(agent: AgentName, home: string, onError: OnError): His
   const files = [...current].flatMap((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (!stats?.size) return [];
-    const session = path.replace(/[/\\]subagents[/\\].+$/, ".jsonl");
+    const session = sessionPathOf(path);
     return {
       agent,
       path,

@@ -37,6 +37,9 @@ export interface UsageLayout {
   readonly url: string | undefined;
 }
 
+/** Of each value, so that one of them does not fill the table. */
+const newFailuresMax = 5;
+
 /** A comparison that nobody has asked for has only its main figures. */
 export function comparisonText({ report, during }: UsageOverview, layout: UsageLayout): string {
   const { comparison, labelNames } = report;
@@ -75,7 +78,9 @@ export function comparisonText({ report, during }: UsageOverview, layout: UsageL
       `Failures that no earlier ${name} had`,
       [column, "COUNT", "FIRST SEEN", "LAST SEEN", "ERROR"],
       values.flatMap((value) =>
-        value.newFailures.map((group) => [valueText(value), ...failureCells(group, clock)]),
+        value.newFailures
+          .slice(0, newFailuresMax)
+          .map((group) => [valueText(value), ...failureCells(group, clock)]),
       ),
       rowsMax,
     ),

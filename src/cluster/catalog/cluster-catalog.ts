@@ -13,14 +13,16 @@ import { allJobs, type BackgroundJob, startJob } from "../../system/tasks/backgr
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
+import { AbsentContexts, forwardedStoredContexts } from "./absent-contexts.ts";
 import { ClusterFeed } from "./cluster-feed.ts";
 import { CompleteReads, type CompleteReadsParts } from "./complete-reads.ts";
 import { InertVerdicts } from "./inert-verdicts.ts";
 import { forwardedNodeChanges, type NodeChanges, nodeChanges, type NodePlace } from "./node-changes.ts";
 import { NodeContacts } from "./node-contacts.ts";
 import { OwedWipe } from "./owed-wipe.ts";
+import { forwardedCatalogRows, RowExchange } from "./row-exchange.ts";
 
-export interface ClusterCatalogParts extends Omit<CompleteReadsParts, "contacts"> {
+export interface ClusterCatalogParts extends Omit<CompleteReadsParts, "contacts" | "absent"> {
   readonly local: SharedLedger;
   readonly store: Store;
   /** True while erasures may not reach this node's catalog. */
@@ -36,10 +38,14 @@ export class ClusterCatalog implements CatalogSource {
   /** To calls of other nodes. */
   readonly answers: readonly [string, Answer][] = [
     on(forwardedNodeChanges, (place) => this.#ownChanges(place).catch(rethrowForClient)),
+    on(forwardedCatalogRows, (request) => this.#rows.answer(this.#catalog, request).catch(rethrowForClient)),
+    on(forwardedStoredContexts, (contextIds) => this.#absent.storedAmong(contextIds).catch(rethrowForClient)),
   ];
   readonly parts: CatalogSource["parts"];
   readonly #parts: ClusterCatalogParts;
   readonly #wipe: OwedWipe;
+  readonly #rows: RowExchange;
+  readonly #absent: AbsentContexts;
   readonly #verdicts = new InertVerdicts();
   readonly #listeners = new Set<() => void>();
   #catalog: Catalog | undefined;
@@ -49,8 +55,10 @@ export class ClusterCatalog implements CatalogSource {
   constructor(parts: ClusterCatalogParts) {
     this.#parts = parts;
     this.#wipe = new OwedWipe(parts.store);
+    this.#rows = new RowExchange(parts.cluster);
+    this.#absent = new AbsentContexts(parts.cluster, parts.store);
     const contacts = new NodeContacts(parts.cluster, (place) => this.#ownChanges(place));
-    const reads = new CompleteReads({ ...parts, contacts });
+    const reads = new CompleteReads({ ...parts, contacts, absent: this.#absent });
     const feed = new ClusterFeed({
       ...parts,
       contacts,
@@ -59,7 +67,7 @@ export class ClusterCatalog implements CatalogSource {
       forget: (contextIds) => this.#forget(contextIds),
       onNews: () => this.#tell(),
     });
-    this.parts = { feed, ledger: reads, isPaused: parts.isPaused };
+    this.parts = { feed, ledger: reads, others: this.#rows, isPaused: parts.isPaused };
   }
 
   attach(catalog: Catalog): void {

@@ -74,11 +74,14 @@ export class ClusterFeed implements CatalogFeed {
     // Those entries may have arrived here after this node's step.
     if (steps.some(({ reliesOnOwn }) => reliesOnOwn === true))
       steps[nodeIds.indexOf(cluster.view.selfId)] = await stepOf(cluster.view.selfId);
-    if (mayHaveLostEntries(steps)) return undefined;
+    const lost = steps.filter(isLost);
+    if (mayHaveLostEntries(lost)) return undefined;
     const erased = steps.flatMap((step) => step.erased);
     if (erased.length > 0) await forget(erased);
     const members = steps.filter(({ outcome }) => outcome !== "gone");
-    const nodes = Object.fromEntries(members.map(({ nodeId, place }) => [nodeId, place]));
+    const withDoubt = (place: FollowedPlace): FollowedPlace =>
+      place.isSilent && lost.length > 0 ? { ...place, hasLastCopies: true } : place;
+    const nodes = Object.fromEntries(members.map(({ nodeId, place }) => [nodeId, withDoubt(place)]));
     const behind = behindOf(Object.values(nodes));
     const contextIds = new Set(steps.flatMap(({ changed }) => changed));
     const notInert = steps.flatMap(({ changed, inert }) => [...new Set(changed).difference(new Set(inert))]);
@@ -179,10 +182,11 @@ function behindOf(places: readonly FollowedPlace[]): number {
   return Math.max(...places.map(({ behind }) => behind));
 }
 
+function isLost({ outcome }: NodeStep): boolean {
+  return outcome === "gone" || outcome === "replaced";
+}
+
 /** True if rows may have entries that no node has any more. No commit order tells of those, and no erasure reaches them. */
-function mayHaveLostEntries(steps: readonly NodeStep[]): boolean {
-  const absent = steps.filter(({ outcome }) => outcome !== "answered");
-  return absent.some(
-    ({ outcome, before }) => outcome !== "silent" && (before.keepsAlone || absent.length > 1),
-  );
+function mayHaveLostEntries(lost: readonly NodeStep[]): boolean {
+  return lost.length > 1 || lost.some(({ before }) => before.keepsAlone || before.hasLastCopies === true);
 }

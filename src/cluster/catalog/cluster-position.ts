@@ -12,6 +12,8 @@ export interface FollowedPlace extends NodePlace {
   readonly isSilent: boolean;
   /** True if it may have had committed entries that no other node had. */
   readonly keepsAlone: boolean;
+  /** True if it has been silent since another node lost its entries, so that it may have their last copies. */
+  readonly hasLastCopies?: boolean;
 }
 
 export interface ClusterPosition {

@@ -5,17 +5,21 @@
  * @module
  */
 
+import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
+import { answerFrom } from "../../record/ledger/context-set.ts";
 import type { ContextPage, GetRequest, LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { GetResult } from "../../record/ledger/reader.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
 import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
+import type { AbsentContexts } from "./absent-contexts.ts";
 import { type NodeContacts, nodesMissing } from "./node-contacts.ts";
 
 export interface CompleteReadsParts {
   readonly cluster: ClusterParts;
   readonly contacts: NodeContacts;
+  readonly absent: Pick<AbsentContexts, "isAbsent">;
   readonly ledger: () => Pick<LedgerApi, "get" | "list">;
 }
 
@@ -29,7 +33,9 @@ export class CompleteReads implements Pick<LedgerApi, "get" | "list"> {
 
   async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
     this.#checkNodes();
-    const result = await this.#parts.ledger().get(request, signal);
+    const { absent, ledger } = this.#parts;
+    const isAbsent = isFeedbackContext(request.contextId) && (await absent.isAbsent(request.contextId));
+    const result = (isAbsent ? answerFrom([], request) : undefined) ?? (await ledger().get(request, signal));
     this.#checkNodes();
     return result;
   }

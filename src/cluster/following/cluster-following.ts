@@ -1,18 +1,26 @@
-import { LedgerError } from "../../core/errors.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
-import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../record/ledger/order/follow-port.ts";
+import type {
+  EntryCount,
+  FollowEvent,
+  FollowRequest,
+  Lag,
+  LagRequest,
+} from "../../record/ledger/order/follow-port.ts";
 import { follow } from "../../record/ledger/order/follow.ts";
 import type { OrderPage } from "../../record/ledger/order/local-order.ts";
-import { OrderCursors, shortId } from "../../record/ledger/order/order-cursor.ts";
+import { shortId } from "../../record/ledger/order/order-cursor.ts";
+import { walkLag, walkRequest } from "../../record/ledger/order/walk-lag.ts";
+import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import { within } from "../../system/tasks/within.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { ClusterWalk } from "./cluster-walk.ts";
 import type { NodeLink } from "./followed-node.ts";
-import { type NodeOrder, ownOrder } from "./node-order.ts";
+import { type NodeOrder, type OrderPlace, ownOrder } from "./node-order.ts";
 import type { PageQuestion } from "./order-calls.ts";
 import { newsWaitMs, RemoteOrder } from "./remote-order.ts";
+import { settleCursor } from "./settle-cursor.ts";
 
 /** Serves the followers that are connected to this node, and gives other nodes its order. */
 export class ClusterFollowing {
@@ -38,33 +46,25 @@ export class ClusterFollowing {
     return await this.own.page(place, key);
   }
 
-  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
-    const { clock, local } = this.#parts;
-    const parts = { clock, leaders: this.#leaders, links: () => this.#links(request.holder) };
-    const own = { ...local.order.parts, untaken: local.order.untaken };
-    return follow(own, request, () => ClusterWalk.begin(parts, request), signal);
+  /** Counts the entries that follow a place in this node's order. */
+  countForNode({ position, prefix }: OrderPlace): Promise<EntryCount> {
+    return this.#parts.local.order.lag(position, prefix, () => true).catch(rethrowForClient);
   }
 
-  /** Returns the lag in the order that has most entries left, and the oldest time in any. A node that does not answer is left out. */
-  async lag({ prefix, cursor, readable }: LagRequest): Promise<Lag> {
-    const marks = cursor === "" ? [] : new OrderCursors(prefix).parse(cursor, "cursor");
-    const asking = [...this.#links()].map(async ([nodeId, { order }]): Promise<Lag> => {
-      try {
-        const { mark } = await order.start(marks.find((one) => one.nodeId === nodeId) ?? "beginning");
-        const place = { orderId: mark.orderId, position: mark.position, prefix: readable?.prefix ?? prefix };
-        return await order.lag(place, (contextId) => readable?.includes(contextId) ?? true);
-      } catch (error) {
-        if (!(error instanceof LedgerError)) throw error;
-        return { entries: 0, isLowerBound: true, oldestAtNs: undefined };
-      }
-    });
-    const lags = await Promise.all(asking);
-    const times = lags.flatMap(({ oldestAtNs }) => oldestAtNs ?? []);
-    return {
-      entries: Math.max(...lags.map(({ entries }) => entries)),
-      isLowerBound: lags.some(({ isLowerBound }) => isLowerBound),
-      oldestAtNs: times.toSorted((a, b) => Number(a - b))[0],
-    };
+  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
+    const { order } = this.#parts.local;
+    return follow({ ...order.parts, untaken: order.untaken }, request, () => this.#begin(request), signal);
+  }
+
+  async lag(asked: LagRequest): Promise<Lag> {
+    const request = walkRequest(asked);
+    return await walkLag(await this.#begin(request), request, this.#parts.clock);
+  }
+
+  /** See {@link settleCursor}. */
+  async settle(asked: LagRequest, signal: AbortSignal): Promise<string> {
+    const request = walkRequest(asked);
+    return await settleCursor(await this.#begin(request), request, signal);
   }
 
   /** Resolves with the count of changes once it differs from `known`, or after `newsWaitMs`. */
@@ -80,6 +80,11 @@ export class ClusterFollowing {
     await within(clock, newsWaitMs, promise, () => {});
     this.#waiting.delete(resolve);
     return this.#changes;
+  }
+
+  #begin(request: FollowRequest): Promise<ClusterWalk> {
+    const links = (): ReadonlyMap<string, NodeLink> => this.#links(request.holder);
+    return ClusterWalk.begin({ clock: this.#parts.clock, leaders: this.#leaders, links }, request);
   }
 
   #changed(contextId: string): void {

@@ -79,7 +79,7 @@ export class DeliveredEntries {
       const through = Math.max(0, ...told.map(({ size }) => size.least));
       const doubts = told
         .filter(({ size }) => size.most > through)
-        .map(({ node }) => ({ node, newestMs: node.mark.newestMs }));
+        .map(({ node }) => ({ node, newestMs: node.newestMs }));
       this.#learned.set(contextId, { through, beforeResets: 0, throughNs: undefined, doubts });
     }
   }
@@ -103,7 +103,7 @@ export class DeliveredEntries {
     const answers = new Map<string, Answer[]>();
     const others = this.#nodes().filter((node) => node !== source && node.mark.position > 0);
     const asking = others.map(async (node) => {
-      const contextIds = [...oldestMs].filter(([, timeMs]) => timeMs <= node.mark.newestMs).map(([id]) => id);
+      const contextIds = [...oldestMs].filter(([, timeMs]) => timeMs <= node.newestMs).map(([id]) => id);
       const sizes = contextIds.length === 0 ? [] : await this.#sizesAt(node, contextIds);
       for (const [index, contextId] of contextIds.entries())
         answers.getOrInsert(contextId, []).push({ node, size: sizes[index] ?? unknownSize });

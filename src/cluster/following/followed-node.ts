@@ -62,6 +62,11 @@ export class FollowedNode {
     return this.link?.name ?? this.mark.nodeId;
   }
 
+  /** No entry up to the mark is newer. A server alone does not read the times, so any entry may be among its. */
+  get newestMs(): number {
+    return this.mark.newestMs === 0 ? Infinity : this.mark.newestMs;
+  }
+
   /** True if the next page can be read at once. */
   get isBehind(): boolean {
     return this.isStarted && this.stall === undefined && this.mark.position < this.end;
@@ -83,10 +88,11 @@ export class FollowedNode {
   }
 
   /** Takes the node's answer to `start`. `nowMs` is the time of day, which stands for the times of entries that were not read. */
-  started({ mark, end }: OrderStart, nowMs: number): void {
+  started({ mark, end, isReplaced }: OrderStart, nowMs: number): void {
     const isKnown = mark.position === this.mark.position && this.mark.newestMs > 0;
     const newestMs = mark.position === 0 ? 1 : isKnown ? this.mark.newestMs : nowMs;
-    this.mark = { ...mark, nodeId: this.mark.nodeId, newestMs };
+    const handled = isReplaced || mark.orderId !== this.mark.orderId ? undefined : this.mark.handled;
+    this.mark = { ...mark, nodeId: this.mark.nodeId, newestMs, handled };
     this.isStarted = true;
     this.hasFailed = false;
     this.firstEnd = Math.min(this.firstEnd ?? end, end);
@@ -102,6 +108,14 @@ export class FollowedNode {
   moveTo(position: number, hashPrefix: Uint8Array, timeMs = 0): void {
     const { nodeId, orderId } = this.mark;
     const newestMs = Math.min(markNumberMax, Math.max(this.mark.newestMs, timeMs));
-    this.mark = { nodeId, orderId, position, hashPrefix, newestMs };
+    const handled = position < (this.mark.handled?.through ?? 0) ? this.mark.handled : undefined;
+    this.mark = { nodeId, orderId, position, hashPrefix, newestMs, handled };
+  }
+
+  /** Tells if the cursor says that the follower has the entry at a position after the mark. */
+  wasHandled(position: number, timeNs: bigint | undefined): boolean {
+    const { handled } = this.mark;
+    if (handled === undefined || timeNs === undefined) return false;
+    return position <= handled.through && timeNs < BigInt(handled.beforeMs) * 1_000_000n;
   }
 }

@@ -6,7 +6,6 @@
 
 import { refused } from "../../core/reasons.ts";
 import type { Holder } from "../../core/shared-pool.ts";
-import type { Lag } from "../../record/ledger/order/follow-port.ts";
 import type { LocalOrder, OrderPage, OrderStart } from "../../record/ledger/order/local-order.ts";
 import { type OrderMark, shortId } from "../../record/ledger/order/order-cursor.ts";
 import { fromStoreError, rethrowForClient } from "../../record/ledger/store-failure.ts";
@@ -27,7 +26,6 @@ export interface NodeOrder {
   page(place: OrderPlace, key: string): Promise<OrderPage>;
   /** Returns for each context how many entries it had on the node at the place. */
   sizes(place: OrderPlace, contextIds: readonly string[]): Promise<readonly PassedSize[]>;
-  lag(place: OrderPlace, includes?: (contextId: string) => boolean): Promise<Lag>;
 }
 
 /** Returns the order of this node. Reads take the turns of `holder`. */
@@ -51,6 +49,5 @@ export function ownOrder(order: LocalOrder, holder?: Holder): NodeOrder {
       at(place, () => order.page({ after: place.position, prefix: place.prefix, key, holder })),
     sizes: (place, contextIds) =>
       at(place, () => order.turns.run(holder, () => passedSizes(order.parts, place, contextIds))),
-    lag: (place, includes = () => true) => at(place, () => order.lag(place.position, place.prefix, includes)),
   };
 }

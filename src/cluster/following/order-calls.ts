@@ -15,7 +15,7 @@ import {
   OrderStartSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { entryDamaged } from "../../record/ledger/data-loss.ts";
-import type { Lag } from "../../record/ledger/order/follow-port.ts";
+import type { EntryCount } from "../../record/ledger/order/follow-port.ts";
 import type { OrderPage, OrderStart } from "../../record/ledger/order/local-order.ts";
 import type { OrderItem } from "../../record/ledger/order/order-pages.ts";
 import {
@@ -75,7 +75,8 @@ export const forwardedOrderSizes: ForwardedCall<SizesQuestion, readonly PassedSi
   ),
 };
 
-export const forwardedOrderLag: ForwardedCall<OrderPlace, Lag> = {
+/** Only nodes of 0.7.0 ask for it. */
+export const forwardedOrderLag: ForwardedCall<OrderPlace, EntryCount> = {
   method: "orderLag",
   question: plain(OrderQuestionSchema),
   answer: mapped(

@@ -103,14 +103,23 @@ export class PagePasser {
   }
 
   #passEntry(node: FollowedNode, item: ItemOf<"entry">, timeNs: bigint | undefined): void {
-    const isNew = this.#admit(item.contextId, item.entry, timeNs);
+    const isNew = this.#admit(item.contextId, item.entry, timeNs, node.wasHandled(item.position, timeNs));
     node.moveTo(item.position, hashPrefixOf(item), msOf(timeNs));
     if (isNew) this.#parts.emit(item);
   }
 
   /** Tells if an entry is to be sent, and sends what must come before it. */
-  #admit(contextId: string, { sequence }: StoredEntry, timeNs: bigint | undefined): boolean {
+  #admit(
+    contextId: string,
+    { sequence }: StoredEntry,
+    timeNs: bigint | undefined,
+    wasHandled: boolean,
+  ): boolean {
     const delivered = this.#delivered(contextId);
+    if (wasHandled) {
+      raise(delivered, sequence);
+      return false;
+    }
     if (sequence <= delivered.through) {
       // Times never fall within one history, so this entry is of the other side of a fork.
       const isRival = timeNs !== undefined && timeNs > (delivered.throughNs ?? timeNs);
@@ -146,7 +155,8 @@ export class PagePasser {
     if (fetched instanceof LedgerError) return this.#delay(node, item, { stall, after, error: fetched });
     for (const entry of fetched.entries) {
       const timeNs = timeOfStored(entry);
-      const isNew = this.#admit(contextId, entry, timeNs);
+      const wasHandled = node.wasHandled(item.position - (through - entry.sequence), timeNs);
+      const isNew = this.#admit(contextId, entry, timeNs, wasHandled);
       moveTo(entry.sequence, msOf(timeNs));
       if (isNew) this.#emitFetched(contextId, entry);
     }

@@ -8,7 +8,6 @@ import { type AskedCall, askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import type { NodeOrder, OrderPlace } from "./node-order.ts";
 import {
-  forwardedOrderLag,
   forwardedOrderNews,
   forwardedOrderPage,
   forwardedOrderSizes,
@@ -48,7 +47,6 @@ export class RemoteOrder {
       start: (from) => this.#callInTurn(holder, forwardedOrderStart, from),
       page: (place, key) => this.#page(holder, place, key),
       sizes: (place, contextIds) => this.#callInTurn(holder, forwardedOrderSizes, { ...place, contextIds }),
-      lag: (place) => this.#callInTurn(holder, forwardedOrderLag, place),
     };
   }
 

@@ -9,7 +9,7 @@ import { hashBytes } from "../../core/hasher.ts";
 import { refused } from "../../core/reasons.ts";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { contentHashFieldBytes } from "../../core/entry-wire.ts";
+import { contentHashFieldBytes, entryTag } from "../../core/entry-wire.ts";
 import type { Entry } from "../../core/entry.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import { AppendRequestSchema, GetRequestSchema, Read } from "../../gen/converge/context/v1/context_pb.ts";
@@ -217,13 +217,10 @@ export const forwardedLoad: ForwardedCall<LoadStep, LoadStepAnswer> = {
   answer: plain(LoadStepAnswerSchema),
 };
 
-/** The tag of content_hash, which ends every entry. */
-const hashTag = 0x42;
-
 /** Returns a stored entry, and what it says, from the bytes of its message, of which it keeps views. Throws LedgerError. */
 export function storedEntry(bytes: Uint8Array): { readonly stored: StoredEntry; readonly entry: Entry } {
   const end = bytes.length - contentHashFieldBytes;
-  if (end < 0 || bytes[end] !== hashTag || bytes[end + 1] !== hashBytes) {
+  if (end < 0 || bytes[end] !== entryTag.contentHash || bytes[end + 1] !== hashBytes) {
     const text = "another node answered with something that is no entry";
     throw refused("INTERNAL", text);
   }

@@ -45,18 +45,20 @@ import { asLedgerError, refused } from "../../core/reasons.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
-import type {
-  AppendTerms,
-  ChangedRange,
-  ChangeReport,
-  ContextInfo,
-  ContextPage,
-  GetRequest,
-  LedgerApi,
-  RecentPage,
-  Watching,
-  WatchRequest,
+import {
+  type AppendTerms,
+  type ChangedRange,
+  type ChangeReport,
+  type ContextInfo,
+  type ContextPage,
+  getDefaults,
+  type GetRequest,
+  type LedgerApi,
+  type RecentPage,
+  type Watching,
+  type WatchRequest,
 } from "../../record/ledger/ledger-api.ts";
+import { uint64Max } from "../../core/cursor.ts";
 import type { FollowEvent, FollowRequest, Lag, LagRequest } from "../../record/ledger/order/follow-port.ts";
 import type { GetResult } from "../../record/ledger/reader.ts";
 import { checkListRange } from "../../record/ledger/request-checks.ts";
@@ -81,10 +83,12 @@ export type Answer<Input = Uint8Array, Output = Uint8Array> = (
 export class ClusterLedger implements LedgerApi {
   readonly integrity: Integrity;
   readonly watches: ClusterWatches;
+  /** Refuses watches while it is set. */
+  cutOff: LedgerError | undefined;
   readonly #parts: ClusterParts;
   readonly #appends: ClusterAppends;
   readonly #reads: ClusterReads;
-  readonly #following: ClusterFollowing;
+  readonly following: ClusterFollowing;
   readonly #copies: ClusterCopies;
   readonly #loads: ClusterLoads;
   /** Answers to calls that other nodes pass on. */
@@ -97,7 +101,7 @@ export class ClusterLedger implements LedgerApi {
     this.#appends = new ClusterAppends(parts, forwarder);
     this.#reads = new ClusterReads(parts, forwarder);
     this.watches = new ClusterWatches(parts);
-    this.#following = new ClusterFollowing(parts, this);
+    this.following = new ClusterFollowing(parts, this);
     this.#copies = new ClusterCopies(parts);
     this.#loads = new ClusterLoads(parts, forwarder);
     this.integrity = this.#proofs({ hops: 0 });
@@ -140,16 +144,31 @@ export class ClusterLedger implements LedgerApi {
 
   watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {
     const { routing, local } = this.#parts;
+    if (this.cutOff !== undefined) return Promise.reject(this.cutOff);
     if (routing.isCurrent(request.contextId)) return local.watch(request, sink);
+    if (request.from.sequence === "latest") return this.#watchNewEntries(request, sink);
     return this.watches.watch(request, sink);
   }
 
-  follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
-    return this.#following.follow(request, signal);
+  /** A copy may be behind, and would take entries that were acknowledged before the watch for new ones. */
+  async #watchNewEntries(request: WatchRequest, sink: WatchSink): Promise<Watching> {
+    const { contextId, holder } = request;
+    const { latestSequence } = await this.get({
+      ...getDefaults,
+      contextId,
+      holder,
+      afterSequence: uint64Max,
+    });
+    return await this.watch({ ...request, from: { sequence: latestSequence } }, sink);
+  }
+
+  async *follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {
+    if (this.cutOff !== undefined) throw this.cutOff;
+    yield* this.following.follow(request, signal);
   }
 
   lag(request: LagRequest): Promise<Lag> {
-    return this.#following.lag(request);
+    return this.following.lag(request);
   }
 
   list(range: ListRange): Promise<ContextPage> {
@@ -263,11 +282,11 @@ export class ClusterLedger implements LedgerApi {
       ),
       on(forwardedChangedContexts, (range) => this.#parts.local.changedContexts(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
-      on(forwardedOrderStart, (from) => this.#following.own.start(from)),
-      on(forwardedOrderPage, (place) => this.#following.pageForNode(place)),
-      on(forwardedOrderSizes, (place) => this.#following.own.sizes(place, place.contextIds)),
-      on(forwardedOrderLag, (place) => this.#following.own.lag(place)),
-      on(forwardedOrderNews, (known) => this.#following.news(known)),
+      on(forwardedOrderStart, (from) => this.following.own.start(from)),
+      on(forwardedOrderPage, (place) => this.following.pageForNode(place)),
+      on(forwardedOrderSizes, (place) => this.following.own.sizes(place, place.contextIds)),
+      on(forwardedOrderLag, (place) => this.following.countForNode(place)),
+      on(forwardedOrderNews, (known) => this.following.news(known)),
       on(forwardedLoad, (step, terms) => this.#loads.step(step, terms)),
       on(forwardedProve, (call, terms) => this.#reads.prove(call, terms)),
       on(forwardedTile, ({ contextId, entries, ...tile }, terms) => {

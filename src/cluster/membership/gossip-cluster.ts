@@ -43,6 +43,8 @@ export interface GossipClusterOptions extends Pick<
   readonly onMisfit: (outcome: JoinOutcome) => void;
   /** Returns how many contexts need this node still, at most `max`. */
   readonly copiesLeft: (max?: number) => Promise<number>;
+  /** Tells if the cursors of consumers still need this node, which is to leave. */
+  readonly isNeededByConsumers?: () => boolean;
   /** Called when this node has left. `leave` waits for it. */
   readonly onLeft?: () => Promise<void>;
   /** What the data directory knows of processes; unless given, each of them counts as its node. */

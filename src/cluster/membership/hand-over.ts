@@ -6,7 +6,7 @@ import { delay } from "../../system/tasks/delay.ts";
 
 type HandOverOptions = Pick<
   GossipClusterOptions,
-  "clock" | "copiesLeft" | "copiesWaitMs" | "self" | "ledger"
+  "clock" | "copiesLeft" | "isNeededByConsumers" | "copiesWaitMs" | "self" | "ledger"
 >;
 
 /** How often it is asked whether something is left. */
@@ -58,9 +58,10 @@ export class HandOver {
   }
 
   async #isNeeded(): Promise<boolean> {
-    const { self, copiesLeft } = this.#options;
+    const { self, copiesLeft, isNeededByConsumers } = this.#options;
     // It may have begun contexts alone that are not stored yet.
-    return self().tags("").keepsAlone === true || (await copiesLeft(1)) > 0;
+    if (self().tags("").keepsAlone === true) return true;
+    return (await copiesLeft(1)) > 0 || (this.isWanted && isNeededByConsumers?.() === true);
   }
 
   /** Everybody else on the roster, as gossip has them. */

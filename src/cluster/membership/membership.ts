@@ -78,6 +78,7 @@ export function createMembership(
     onMisfit: (outcome) => misfit.resolve(settingsDiffer(outcome)),
     onPeerConnection: (socket, first, from) => node()?.accept(socket, first, from),
     onKeysChanged: () => node()?.keysChanged(),
+    isNeededByConsumers: () => node()?.isSettledToLeave === false,
     copiesLeft: async (max) => (await node()?.copiesLeft(max)) ?? 0,
     onLeft: async () => await node()?.catalog.empty().catch(rethrowForClient),
   });

@@ -44,7 +44,7 @@ export const conversationFilters = {
     wanted: "a user's id",
     command: { placeholder: "ID" },
     http: { guesses: userGuesses },
-    mcp: { help: "Only those of this user id. Empty for all.", maxLength: 1000 },
+    mcp: { help: "Only those of this user id.", maxLength: 1000 },
   },
   /** `langgraph`, `openai-agents`, `claude`, `pydantic-ai`, `adk`, `ai-sdk`, `codex`, `gemini`, `plain` or `otel`. */
   source: {
@@ -169,6 +169,18 @@ export const conversationFilters = {
     http: { help: "only those with this error, as /v1/usage words it" },
     mcp: { help: "An error as the tool usage words it." },
   },
+  /** The kind of the step that `tool`, `model` and `error` describe: `model`, `tool`, `retrieval` or `run`. `model` must then be the exact name. */
+  stepKind: {
+    kind: "text",
+    help: "the kind of the step that tool, model and error describe; model must then be the exact name",
+    only: ["javascript"],
+  },
+  /** The `prefix` of one of `senders()`, followed by its `service`. A dash stands for the empty prefix. */
+  sender: {
+    kind: "text",
+    help: "only those of this sender: its prefix and its service, such as otel/shop",
+    only: ["javascript"],
+  },
   /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
   finish: {
     kind: "text",
@@ -181,7 +193,7 @@ export const conversationFilters = {
   /** One message has all these words and "quoted phrases". */
   text: {
     kind: "text",
-    help: "only those with a message or a title that has all these words",
+    help: "only those with a message, a note or a title that has all these words",
     refusesEmpty: ["command"],
     command: { placeholder: "WORDS" },
     http: { guesses: ["q", "query", "search"] },
@@ -229,6 +241,13 @@ export const conversationFilters = {
     kind: "list",
     help: "only those whose ids also begin with one of these",
     only: ["javascript"],
+  },
+  /** Sets `running` in each conversation whose last message is recent, and whose answer is due or is being streamed. */
+  markRunning: {
+    kind: "flag",
+    help: "sets running in each conversation whose answer is still due",
+    only: ["javascript"],
+    isCounted: false,
   },
   /** False lists each half of a chat that is stored and traced by itself. */
   joinTwins: {
@@ -295,10 +314,10 @@ export const usageFilters = {
     http: { guesses: zoneGuesses },
     mcp: { help: "Such as Europe/Berlin. Empty for UTC." },
   },
-  /** Only the contexts whose ids begin with this. */
+  /** Only the conversations whose ids begin with this. */
   prefix: {
     kind: "text",
-    help: "only contexts whose ids begin with this",
+    help: "only conversations whose ids begin with this",
     command: { isArgument: true },
     mcp: { help: "Only ids that begin with this. Empty for all." },
   },
@@ -309,7 +328,7 @@ export const usageFilters = {
     refusesEmpty: ["command", "http", "javascript"],
     command: { placeholder: "ID" },
     http: { help: "only the conversations of this user", guesses: userGuesses },
-    mcp: { help: "Only this user id. Empty for all.", maxLength: 1000 },
+    mcp: { help: "Only this user id.", maxLength: 1000 },
   },
   /** An application, a service or a named agent, as `countConversations` lists them. */
   agent: {

@@ -75,6 +75,8 @@ export class CatalogJob {
   #pass: AsyncGenerator<void, void> | undefined;
   #nextPassMs = -Infinity;
   #followedMs = -Infinity;
+  /** Undefined if a change has come since the last look. */
+  #changeSeenMs: number | undefined;
   /** The pages since all changes were last marked. */
   #pagesInRow = 0;
   #probed = { atMs: -Infinity, entries: 0 };
@@ -142,7 +144,7 @@ export class CatalogJob {
       await this.#measureLoad(signal);
       if (signal.aborted) break;
       if (this.#pace.restMs > 0) {
-        await delayUnlessAborted(clock, Math.min(idleMs, this.#pace.restMs), signal);
+        await delayUnlessAborted(clock, this.#pace.pauseMs, signal);
         continue;
       }
       const beganMs = clock.monotonicMs();
@@ -154,7 +156,14 @@ export class CatalogJob {
       if (outcome !== "more") break;
       await clock.yield();
     }
-    return this.#isIdle ? 0 : idleMs;
+    if (this.#isIdle) return 0;
+    return this.#hasNews || this.#quiet.isLedgerIdle ? idleMs : this.#quiet.untilIdleMs;
+  }
+
+  /** Returns the time of the first call after the last change. So the time that a backlog takes to mark counts as silence. */
+  #noteLastChange(): number {
+    if (this.#parts.hasOthers) this.#changeSeenMs = undefined;
+    return (this.#changeSeenMs ??= this.#catalog.parts.clock.monotonicMs());
   }
 
   /** While a crowd talks, one look marks and reads the chats of several seconds. Its silence ends the wait. */
@@ -184,6 +193,7 @@ export class CatalogJob {
       this.#probed = { atMs: clock.monotonicMs(), entries };
     }
     this.#pace.observe(entries);
+    this.#noteLastChange();
     this.#entries.atStep = this.#entries.latest = entries;
   }
 
@@ -205,7 +215,10 @@ export class CatalogJob {
   }
 
   #upgrade(signal: AbortSignal): Promise<boolean> {
-    return this.#catalog.upgrade.step({ signal }, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
+    return this.#catalog.upgrade.step(
+      { signal, isForJob: true },
+      contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"],
+    );
   }
 
   /** Marks changes, or leaves that to another server. Returns undefined once the marks may be read. */
@@ -226,7 +239,7 @@ export class CatalogJob {
     this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;
     if (followed.behind > 0) return "more";
     if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
-    this.#quiet.observe(followed);
+    this.#quiet.observe(followed, this.#noteLastChange());
     this.#followedMs = parts.clock.monotonicMs();
     return undefined;
   }
@@ -273,11 +286,13 @@ export class CatalogJob {
         do {
           const size = refresher.meetsSmallContexts ? "small" : "usual";
           const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : size]);
-          await refresher.refresh(ids, { signal, onRead, postpones }).catch((error: unknown) => {
-            if (failures.length === 0) this.#failedIds = ids;
-            if (error instanceof StoreError) throw error;
-            failures[0] ??= error;
-          });
+          await refresher
+            .refresh(ids, { signal, onRead, postpones, isForJob: true })
+            .catch((error: unknown) => {
+              if (failures.length === 0) this.#failedIds = ids;
+              if (error instanceof StoreError) throw error;
+              failures[0] ??= error;
+            });
           if (ids.length > 0 && failures.length === 0) await this.#clearNoticeIfRecovered();
           yield;
         } while (due.length > 0);
@@ -299,6 +314,7 @@ export class CatalogJob {
   }
 
   #wake(): void {
+    this.#changeSeenMs = undefined;
     if (this.#hasNews) return;
     this.#hasNews = true;
     this.#news.resolve();

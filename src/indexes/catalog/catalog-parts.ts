@@ -1,10 +1,12 @@
 import type { Log } from "../../core/log.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
-import type { CatalogStore } from "../../record/store/catalog-store.ts";
+import type { CatalogStore, WrittenRow } from "../../record/store/catalog-store.ts";
 import type { NameRecords } from "../../readers/attribute-names/name-records.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 import type { Share } from "../../system/tasks/share.ts";
+import type { CatalogManifest } from "./manifest.ts";
+import type { SmallReader } from "./stored-small-contexts.ts";
 
 export interface FeedPage {
   /** A read that begins now sees their changes. */
@@ -32,6 +34,24 @@ export interface CatalogFeed {
   behind(position: string): Promise<number>;
 }
 
+/** A row of another catalog, in its stored form. */
+export interface GivenRow extends Pick<WrittenRow, "id" | "body" | "line"> {
+  /** The cost of its reading, if the request has caused one. */
+  readonly cpuMs: number;
+}
+
+/** The catalogs of the other servers of a ledger, where each has its own. `begun` is this server's before the call. */
+export interface OtherCatalogs {
+  /** Returns the contexts that fall to other servers, by server. */
+  divide(ids: readonly string[], begun: CatalogManifest): ReadonlyMap<string, readonly string[]>;
+  /** Yields some of the rows, or none. Each is like that of a reading which begins now. Never throws. */
+  rowsFrom(
+    server: string,
+    ids: readonly string[],
+    begun: CatalogManifest,
+  ): AsyncIterable<readonly GivenRow[]>;
+}
+
 export interface CatalogParts {
   readonly store: CatalogStore;
   readonly feed: CatalogFeed;
@@ -40,11 +60,14 @@ export interface CatalogParts {
   /** Returns contexts that need no reading, because they are erased as a whole. Never rejects. */
   readonly erasedAmong?: (contextIds: readonly string[]) => Promise<ReadonlySet<string>>;
   readonly threads?: ReadingThreads | undefined;
+  /** Reads what `ledger` would answer, on a thread of a low priority. */
+  readonly smallReader?: SmallReader | undefined;
   readonly attributeNames?: Pick<NameRecords, "load" | "read" | "reach"> | undefined;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;
   /** The marks that this server's job reads. All unless given. */
   readonly share?: Share;
+  readonly others?: OtherCatalogs;
   /** As `Ledger.onDamage`. */
   readonly onDamage?: (listener: () => void) => unknown;
   /** As `Store.wipe`. */

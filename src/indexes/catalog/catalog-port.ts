@@ -130,6 +130,8 @@ export interface CatalogView {
   listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]>;
   /** Returns the rows of the ids, and those on the other side of their overlaps in either direction, whatever the prefix is. */
   rowsAround(ids: readonly string[]): Promise<Row[]>;
+  /** Yields the rows that may have a call with one of the origins, whatever the prefix is. */
+  pagesWithOrigins(origins: readonly number[], exceptIds: readonly string[]): AsyncGenerator<Row[], void>;
   /** Finds nothing unless the view has all rows of the ledger. */
   tally(query: TallyQuery): Promise<RowGroup[]>;
 }

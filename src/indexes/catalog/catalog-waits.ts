@@ -137,9 +137,13 @@ export class CatalogWaits {
     const onRead = (id: string): void => {
       if (this.#rights.mayRead(id)) catchUp.examined += 1;
     };
+    const awaited = <Result>(work: Promise<Result>): Promise<Result> => {
+      const wait = orAborted(work, ended);
+      return parts.threads?.awaited(wait) ?? wait;
+    };
     try {
-      if (prepare) await orAborted(prepare({ signal: ended, onRead }), ended);
-      return await orAborted(catchUp.run(scope, ended), ended);
+      if (prepare) await awaited(prepare({ signal: ended, onRead }));
+      return await awaited(catchUp.run(scope, ended));
     } catch {
       signal?.throwIfAborted();
       if (!late.signal.aborted) return undefined;

@@ -16,6 +16,8 @@ export interface Names {
   readonly users: readonly number[];
   readonly pointers: readonly string[];
   readonly services: readonly string[];
+  /** As in `Named`. */
+  readonly beginsWithSpan: boolean;
 }
 
 interface Scan {
@@ -31,6 +33,8 @@ export interface Watch {
   hasChanged: boolean;
   /** An estimate of its size, with the names of the last scan. */
   bytes: number;
+  /** Set once the first entries have told it. */
+  source?: ConversationSource | undefined;
   scan?: Scan | undefined;
   /** Of the watch before, which a new scan continues. */
   earlier?: Scan | undefined;
@@ -113,6 +117,7 @@ export class ContextNames {
     const users = Array.from(named.users, (user) => this.#keys.user(user));
     return {
       through: named.through,
+      beginsWithSpan: earlier?.beginsWithSpan ?? named.beginsWithSpan,
       users: joined(earlier?.users, users),
       // A text may be a slice that keeps its whole payload in memory.
       pointers: joined(earlier?.pointers, copyOfData([...named.pointers])),

@@ -8,6 +8,7 @@ import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import { feedbackOwnerOf, isSessionFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { heldKeysOf, tellingOf } from "../../readers/overlaps/telling.ts";
+import { isCall } from "../../readers/prices/pricer.ts";
 import type { WrittenMark } from "../../record/store/catalog-store.ts";
 import { idsInLabels, isStoreContext } from "./labels.ts";
 import { chatNameOf } from "./relatives.ts";
@@ -66,6 +67,11 @@ export class Keys {
   /** Takes a key of `heldKeysOf` or `soughtKeysOf`. */
   event(key: string): number {
     return this.#hash("event", key);
+  }
+
+  /** Of the rows that have a call with this origin. */
+  origin(origin: number): number {
+    return this.#hash("origin", String(origin));
   }
 
   /** Of the rows that have an overlap with the row of `id`. */
@@ -146,6 +152,9 @@ export class Keys {
       ...services,
       ...this.#ofMissingUsers(row, orderedHalves([row, ...twins])),
       ...this.#ofEvents(row),
+      ...row.steps.flatMap((step) =>
+        step.origin !== undefined && isCall(step) ? this.origin(step.origin) : [],
+      ),
     ]);
   }
 

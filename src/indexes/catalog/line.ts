@@ -6,7 +6,7 @@
 
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { joinedSummary, latestOf, ownTimesOf } from "../../readers/summary.ts";
+import { failsConversation, joinedSummary, latestOf, ownTimesOf, unsigned } from "../../readers/summary.ts";
 import { joinedSteps, orderedHalves } from "../../readers/twins/step-pairs.ts";
 import { isDuplicate, type OverlapScope, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { isFlagged } from "../../readers/feedback/summary.ts";
@@ -22,7 +22,7 @@ import { excerptFields, type Line, type ListedRow, type UserExcerpts } from "../
 export { lineOf } from "../../readers/summary.ts";
 
 const flagsOfUnread = rowFlags.failed | rowFlags.waiting | rowFlags.errors | rowFlags.unsure;
-const lineBits = { hasTalk: 1, hasChangedFiles: 2, hasUsers: 4, hasSetTitle: 8 } as const;
+const lineBits = { hasTalk: 1, hasChangedFiles: 2, hasUsers: 4, hasSetTitle: 8, mayRun: 16 } as const;
 
 export function emptyLine(id: string): Line {
   return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
@@ -45,13 +45,18 @@ export function columnsOf(halves: readonly ListedRow[]): RowColumns {
   const hasGap = halves.some(isUndecided);
   const lastMs = hasGap ? Number.MAX_SAFE_INTEGER : Math.max(...summaries.map(endMsOf));
   const firstMs = hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs);
-  const summaryFlags = summaries.reduce((flags, summary) => flags | flagsOfSummary(summary), 0);
-  const mayHaveErrors = halves.some(
-    ({ steps, notices, overlaps = [] }) =>
-      notices.length > 0 ||
-      steps.some(({ status }) => status === "error") ||
-      overlaps.some(({ additions }) => additions.some(({ copy }) => copy.status === "error")),
+  // The row of a list has what the other tellings of its calls add.
+  const added = halves.flatMap(({ overlaps = [] }) =>
+    overlaps.flatMap(({ additions }) => additions.map(({ copy }) => copy)),
   );
+  const addedTokens = added.reduce((sum, { tokens }) => sum + (tokens ? tokens.input + tokens.output : 0), 0);
+  const summaryFlags = summaries.reduce(
+    (flags, summary) => flags | flagsOfSummary(summary),
+    added.some(failsConversation) ? rowFlags.failed : 0,
+  );
+  const mayHaveErrors =
+    added.some(({ status }) => status === "error") ||
+    halves.some(({ steps, notices }) => notices.length > 0 || steps.some(({ status }) => status === "error"));
   const isListed =
     joined.id === halves[0]?.id && isWorthListing(halves) && !isListedElsewhere(halves, wholeLedger);
   const isUnsure = summaryFlags !== flagsOfSummary(joined) || joined.endedAtNs === 0n;
@@ -67,7 +72,10 @@ export function columnsOf(halves: readonly ListedRow[]): RowColumns {
     firstMs,
     lastMs,
     durationMs: Math.max(...summaries.map(({ durationMs = 0 }) => durationMs)),
-    tokens: Math.max(...summaries.map(totalTokensOf)),
+    tokens: Math.min(
+      Math.max(...summaries.map(totalTokensOf)) + Number(unsigned(addedTokens)),
+      Number.MAX_SAFE_INTEGER,
+    ),
   };
 }
 
@@ -104,13 +112,15 @@ export function encodeLine({
   changedFiles,
   byUser,
   titleSetAtNs,
+  runsUntilMs,
 }: Line): Uint8Array {
   const writer = new BinaryWriter().bytes(toBinary(ConversationSummarySchema, { ...summary, id: "" }));
   writer.uint32(
     (hasTalk ? lineBits.hasTalk : 0) |
       (changedFiles ? lineBits.hasChangedFiles : 0) |
       (byUser ? lineBits.hasUsers : 0) |
-      (titleSetAtNs === undefined ? 0 : lineBits.hasSetTitle),
+      (titleSetAtNs === undefined ? 0 : lineBits.hasSetTitle) |
+      (runsUntilMs === undefined ? 0 : lineBits.mayRun),
   );
   writer.string(unread).uint32(otherTimesMs.length);
   let previousMs = startMsOf(summary);
@@ -121,6 +131,7 @@ export function encodeLine({
   if (changedFiles !== undefined) writer.bytes(packedPaths(changedFiles));
   if (byUser !== undefined) writer.bytes(packedExcerpts(byUser));
   if (titleSetAtNs !== undefined) writer.uint64(titleSetAtNs);
+  if (runsUntilMs !== undefined) writer.sint64(runsUntilMs - previousMs);
   return writer.finish();
 }
 
@@ -140,6 +151,7 @@ export function decodeLine(id: string, bytes: Uint8Array): Line {
     ...((bits & lineBits.hasChangedFiles) !== 0 && { changedFiles: new Unpacker(reader.bytes(), 0).ids("") }),
     ...((bits & lineBits.hasUsers) !== 0 && { byUser: unpackedExcerpts(new Unpacker(reader.bytes(), 0)) }),
     ...((bits & lineBits.hasSetTitle) !== 0 && { titleSetAtNs: BigInt(reader.uint64()) }),
+    ...((bits & lineBits.mayRun) !== 0 && { runsUntilMs: timeMs + Number(reader.sint64()) }),
   };
 }
 

@@ -6,6 +6,7 @@
  */
 
 import type { NameTable } from "../../core/attribute-names.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { type ConversationSource, sampleEntries } from "../../readers/conversation.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { type Named, namedAfter } from "../../readers/named-users.ts";
@@ -13,6 +14,7 @@ import { bytesOfPage } from "../../readers/read-ahead.ts";
 import { type PackedPage, packPage, unpackPage } from "../../readers/threads/messages.ts";
 import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 import { getDefaults, type GetRequest } from "../../record/ledger/ledger-api.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
 import type { Rounds } from "./rounds.ts";
 import { RowPort } from "./row-port.ts";
 
@@ -29,6 +31,8 @@ interface Order extends NamesRange {
 
 /** A range with more has a task of its own, and so holds up no other. */
 const smallRangeBytes = 64 * 1024;
+/** A range with more is fetched by its task. */
+const pageBytesMax = 256 * 1024;
 
 /** As `namedAfter`, for each range. A damaged entry may name anyone, and so may one that cannot be read. */
 export const namesTask: ReadingTask<readonly Order[], Promise<(Named | undefined)[]>> = {
@@ -60,17 +64,21 @@ export class NameScans {
 
   /** Has at least the entries that were there when it was called. Rejects with LedgerError. */
   async scan(range: NamesRange): Promise<Named | undefined> {
-    const page = this.#call.threads && (await this.#pageIfSmall(range));
-    if (page === undefined) return (await runTask(namesTask, this.#call, range.contextId, [range]))[0];
-    return await this.#scanWithOthers({ ...range, page });
+    const whole = this.#call.threads && (await this.#pageIfWhole(range));
+    const order = { ...range, page: whole && packPage(whole) };
+    if (whole !== undefined && bytesOfPage(whole) <= smallRangeBytes)
+      return await this.#scanWithOthers(order);
+    return (await runTask(namesTask, this.#call, range.contextId, [order]))[0];
   }
 
-  async #pageIfSmall({ contextId, after }: NamesRange): Promise<PackedPage | undefined> {
+  async #pageIfWhole({ contextId, after }: NamesRange): Promise<GetResult | undefined> {
     const { ledger, signal } = this.#call;
-    const range = { contextId, afterSequence: after, limit: sampleEntries, maxBytes: smallRangeBytes };
-    const page = await ledger.get({ ...getDefaults, ...range }, signal);
+    const range = { contextId, afterSequence: after, limit: sampleEntries, maxBytes: pageBytesMax };
+    // The spans of a crowd's turns would fill the ledger's cache.
+    const isCheck = tracePrefixOf(contextId) !== undefined;
+    const page = await ledger.get({ ...getDefaults, ...range, isCheck }, signal);
     const isWhole = !page.more && page.entries.length < sampleEntries;
-    return isWhole && bytesOfPage(page) <= smallRangeBytes ? packPage(page) : undefined;
+    return isWhole && bytesOfPage(page) <= pageBytesMax ? page : undefined;
   }
 }
 

@@ -70,9 +70,11 @@ export class OverlapChanges {
     return rows.map((row) => ({ ...copyOf(row), overlaps: overlaps.get(row.id) }));
   }
 
-  /** The old form of a trace may have made an outer call ambiguous, which no overlap records. */
+  /** The old form of a trace or of an erased chat may have decided which calls others are paired with, which no overlap records. */
   async #replacedTraces(replacedIds: readonly string[]): Promise<Telling[]> {
-    const ids = replacedIds.filter((id) => tracePrefixOf(id) !== undefined);
+    const ids = replacedIds.filter(
+      (id) => tracePrefixOf(id) !== undefined || !this.#tellings.get(id)?.calls.size,
+    );
     const rows = ids.length === 0 ? [] : await findRows(this.#store, { ids });
     return rows.flatMap((row) => tellingOf(row) ?? []);
   }
@@ -112,11 +114,15 @@ export class OverlapChanges {
     return results;
   }
 
-  /** Loads all that decides the overlaps of `tellings`. Returns the stored rows with an outer call around one of theirs. */
+  /** Loads all that decides the overlaps of `tellings`. Returns the stored rows with an outer call around one of theirs, or of their partners. */
   async #loadAround(tellings: readonly Telling[], dependentKeys?: readonly number[]): Promise<Telling[]> {
     await this.#loadCandidates(tellings, dependentKeys);
-    const outer = await this.#storedPartnersOf(tellings, "inner");
-    if (outer.length > 0) await this.#loadCandidates(outer);
+    const inner = await this.#storedPartnersOf(tellings, "outer");
+    if (inner.length > 0) await this.#loadCandidates(inner);
+    const outer = await this.#storedPartnersOf([...tellings, ...inner], "inner");
+    if (outer.length === 0) return outer;
+    await this.#loadCandidates(outer);
+    await this.#loadCandidates(await this.#storedPartnersOf(outer, "outer"));
     return outer;
   }
 

@@ -30,7 +30,7 @@ export function packOverlaps(packer: Packer, overlaps: readonly Overlap[], rowId
     if (additions.length === 0) continue;
     const steps = additions.map(({ copy }) => copy);
     packSteps(packer, steps, contexts);
-    for (const { position } of additions) packer.varint(position);
+    for (const { position, isAttempt } of additions) packer.varint(2 * position + Number(isAttempt === true));
   }
 }
 
@@ -60,7 +60,10 @@ export function unpackOverlaps(unpacker: Unpacker, rowId: string): Overlap[] {
 
 function unpackAdditions(unpacker: Unpacker, contexts: readonly string[]): Addition[] {
   const steps = unpackSteps(unpacker, { contextAt: (index) => contexts[index] ?? "", marksAt: () => [] });
-  return steps.map((step) => ({ position: unpacker.varint(), copy: copyOfStep(step) }));
+  return steps.map((step) => {
+    const place = unpacker.varint();
+    return { position: place >> 1, copy: copyOfStep(step), ...(place % 2 === 1 && { isAttempt: true }) };
+  });
 }
 
 export function packHistory(packer: Packer, { lastAnswer, repeated }: HistoryMarks): void {

@@ -94,14 +94,15 @@ export class UserSearch {
   async run(stored: Covered | undefined): Promise<number[] | undefined> {
     const { lookUps, keys, names, port } = this.#parts;
     const id = this.#id;
-    this.#watch(id);
+    const watch = this.#watch(id);
     // Only an erasure takes the entry away that has told a framework, and it empties the row.
     const isSettled = stored !== undefined && frameworkFormatOf(stored.source) !== undefined;
-    const source = isSettled ? stored.source : ownSourceOf(id, await sampleOf(port, id));
+    const source = isSettled ? stored.source : (watch.source ?? (await this.#sourceOf(watch)));
     // The tasks below may need the turn of large reads.
     port.release();
     if (port.damage.size > 0) return undefined;
     if (source === undefined) return [];
+    watch.source = source;
     const covered = stored?.source === source ? stored : undefined;
     const owner = frameworkFormatOf(source)?.userOf?.(id);
     const users = new Set([...(covered?.users ?? []), ...(owner === undefined ? [] : [keys.user(owner)])]);
@@ -124,6 +125,14 @@ export class UserSearch {
       for (const each of further) open.add(each);
     }
     return [...users];
+  }
+
+  /** The spans of a trace are large, so one that has only grown is not fetched from its start again. */
+  async #sourceOf(watch: Watch): Promise<ConversationSource | undefined> {
+    const { names, port } = this.#parts;
+    const wasTrace = tracePrefixOf(watch.id) !== undefined && watch.earlier?.source === "otel";
+    const named = wasTrace ? await names.namesOf(watch, "otel", 0n) : undefined;
+    return named?.beginsWithSpan === true ? "otel" : ownSourceOf(watch.id, await sampleOf(port, watch.id));
   }
 
   /** Each service in a trace may list further traces of the conversation. */

@@ -63,13 +63,21 @@ export class QuietMarks {
   }
 
   get isLedgerIdle(): boolean {
-    return this.#clock.monotonicMs() - this.#changedMs >= idleMs;
+    return this.untilIdleMs === 0;
   }
 
-  /** Takes the catalog when few changes or none are left to mark. The marks that it has the first time are taken for old ones. */
-  observe({ version, manifest, behind }: Followed): void {
+  /** The time until the ledger counts as idle, if nothing changes. */
+  get untilIdleMs(): number {
+    return Math.max(0, this.#changedMs + idleMs - this.#clock.monotonicMs());
+  }
+
+  /**
+   * Takes the catalog when few changes or none are left to mark, and a time after the last change. The marks that it has the first
+   * time are taken for old ones.
+   */
+  observe({ version, manifest, behind }: Followed, changedMs: number = this.#clock.monotonicMs()): void {
     const nowMs = this.#clock.monotonicMs();
-    if (manifest.position !== this.#position || behind > 0) this.#changedMs = nowMs;
+    if (manifest.position !== this.#position || behind > 0) this.#changedMs = changedMs;
     this.#position = manifest.position;
     if (this.#versions.at(-1)?.version !== version) this.#versions.push({ version, atMs: nowMs });
     while ((this.#versions[1]?.atMs ?? nowMs) <= nowMs - quietMs) this.#versions.shift();

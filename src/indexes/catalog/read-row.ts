@@ -4,11 +4,16 @@
  * @module
  */
 
-import { tracedAgentsOf } from "../../readers/agents.ts";
+import { tracedAgentsOf, tracedSendersOf } from "../../readers/agents.ts";
 import { outlineOf } from "../../readers/conversation-users.ts";
 import type { Conversation } from "../../readers/conversation.ts";
+import { spansOfConversation } from "../../readers/formats/otel/messages.ts";
 import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
-import { type Reading, readLean } from "../../readers/shared-reading.ts";
+import { readRest } from "../../readers/resuming/read-rest.ts";
+import { type ClosedTurns, noClosedTurns, type ResumePoint } from "../../readers/resuming/resume-point.ts";
+import { type Findings, firstResumePoint, resumed } from "../../readers/resuming/resumed-row.ts";
+import { openFeedbackOf } from "../../readers/resuming/turn-feedback.ts";
+import { type Reading, readLean, type StartCause } from "../../readers/shared-reading.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import {
   identify,
@@ -20,10 +25,9 @@ import {
 } from "../../readers/members.ts";
 import { noUser } from "../../readers/message.ts";
 import { historyMarksOf } from "../../readers/overlaps/history-marks.ts";
-import type { ContextReads } from "../../readers/read-context.ts";
-import { stepsOf } from "../../readers/steps.ts";
+import { type Step, stepsOf } from "../../readers/steps.ts";
 import { LedgerError } from "../../core/errors.ts";
-import { withFeedback } from "../../readers/feedback/read.ts";
+import { mayOwnFeedback, withFeedback } from "../../readers/feedback/read.ts";
 import { conversationSteps } from "../../readers/rows/step-rows.ts";
 import { userValueOf } from "../../readers/rows/step-values.ts";
 import { isStoreContext } from "./labels.ts";
@@ -39,6 +43,16 @@ export interface RowReading {
   readonly ownsMembers: boolean;
   /** True for a store with entries. It keeps a row, by whose keys an erasure finds it. */
   readonly isStore?: boolean;
+  /** Set if a conversation was read from its first entry. */
+  readonly startCause?: StartCause | undefined;
+}
+
+/** A row with what it was made of. */
+interface MadeRow {
+  readonly row: ListedRow;
+  /** With its feedback. */
+  readonly conversation: Conversation;
+  readonly steps: readonly Step[];
 }
 
 /** So many intact entries without a message show that a damaged context is no conversation. */
@@ -46,7 +60,11 @@ const convincingEntries = 8;
 
 const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be decoded" };
 
-export const rowTask: ReadingTask<string, Promise<RowReading>> = { name: "row", run: readRowHere };
+export const rowTask: ReadingTask<string, Promise<RowReading>> = {
+  name: "row",
+  keepsState: true,
+  run: readRowHere,
+};
 
 /**
  * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
@@ -76,7 +94,8 @@ export async function readRowHere(call: ReadingCall, id: string): Promise<RowRea
     };
     // A text may be a slice that keeps its whole payload in memory.
     const own = call.copiesResult === true ? texts : copyOfData(texts);
-    return { row: { ...row, ...own }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
+    const isOwner = reading.ownsMembers && row.gap === undefined;
+    return { ...reading, row: { ...row, ...own }, ownsMembers: isOwner, isStore };
   } catch (error) {
     call.signal?.throwIfAborted();
     throw error;
@@ -95,48 +114,99 @@ export function emptyRow(kind: Row["kind"], id: string): ListedRow {
 }
 
 async function readEntries(port: RowPort, id: string): Promise<RowReading> {
+  const point = port.takeUp(id);
+  if (point === undefined) return await readWithReaders(port, id);
+  const outcome = (await unlessUndecodable(readFromPoint(port, point))) ?? "irregular";
+  if (typeof outcome === "object") return outcome;
+  port.giveUp(point);
+  const reading = await readWithReaders(port, id);
+  return { ...reading, startCause: reading.startCause && outcome };
+}
+
+async function readFromPoint(port: RowPort, point: ResumePoint): Promise<RowReading | StartCause> {
+  const rest = await readRest(port, point, port.takeDecoded(point));
+  if (typeof rest === "string") return rest;
+  const open = { ...(await rowOf(port, rest.conversation, rest, point.closed)), ends: rest.progress.ends };
+  // Only its marker can make a plain trace differ from the others.
+  const isOwner = open.conversation.members.some(mayOwnFeedback)
+    ? await ownsMembers(port.outlines(), open.conversation)
+    : point.ownsMembers;
+  if (isOwner !== point.ownsMembers) return "irregular";
+  const next = resumed(point, open, await findingsOf(port, open.row, isOwner));
+  if (next === undefined || port.hasSkippedEntries || port.hasLookedBeyond(next.row.members))
+    return "irregular";
+  port.keep(next.point, { decoded: rest.progress.decoded(next.point.openTraces) });
+  return { row: next.row, ownsMembers: isOwner };
+}
+
+async function readWithReaders(port: RowPort, id: string): Promise<RowReading> {
   const lean = await readLean(port, id, { cutsAtLimit: true });
-  const { conversation, reads } = lean;
+  const { conversation, reads, ends, startCause } = lean;
   if (reads.excess !== undefined) {
     const text = `${reads.excess}, and only its beginning was read`;
-    return alone(withGap(await beginningOf(port, id, lean), { cause: "too-large", text }));
+    const row = withGap(await beginningOf(port, id, lean), { cause: "too-large", text });
+    return { ...alone(row), startCause };
   }
   if (conversation === undefined) return alone(emptyRow("part", id));
+  const made = await rowOf(port, conversation, lean);
+  const isOwner = await ownsMembers(port.outlines(reads), conversation);
+  const point = ends && firstResumePoint({ ...made, ends }, await findingsOf(port, made.row, isOwner));
+  // Readers that were kept before may be those of somebody who has the conversation open.
+  if (point !== undefined && !port.hasLookedBeyond(made.row.members))
+    port.keep(point, { replacesReaders: startCause !== undefined });
+  return { row: made.row, ownsMembers: isOwner, startCause };
+}
+
+async function findingsOf(port: RowPort, { source }: Row, isOwner: boolean): Promise<Findings> {
   return {
-    row: await rowOf(port, conversation, reads),
-    ownsMembers: await ownsMembers(port.outlines(reads), conversation),
+    namesVersion: source === "otel" ? (await port.attributeNames()).version : 0,
+    services: [...port.services],
+    ownsMembers: isOwner,
   };
 }
 
-async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextReads): Promise<ListedRow> {
+async function rowOf(
+  port: RowPort,
+  read: Conversation,
+  { reads, traces }: Reading,
+  closed: ClosedTurns = noClosedTurns,
+): Promise<MadeRow> {
+  // Of a shared trace, only the feedback needs the spans of other conversations.
+  const own = read.source === "otel" &&
+    traces !== undefined && { spans: spansOfConversation(read.id, traces) };
+  const conversation = { ...read, ...own };
   const { id, source, users, members } = conversation;
-  const ownerOf = ownerFinder(() => port.outlines(reads));
+  const ownerOf = ownerFinder(() => port.outlines(reads.isCut ? undefined : reads));
   const steps = stepsOf(conversation);
-  const rated = await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps });
+  const options = { acceptsGaps: port.acceptsGaps, earlierOwnerIds: closed.feedbackOwnerIds };
+  const rated = { ...(await withFeedback(port, read, options)), ...own };
   const { rows, notices } = await conversationSteps(
-    { ...conversation, feedback: rated.feedback ?? [] },
+    { ...conversation, feedback: openFeedbackOf(rated, closed) },
     { ownerOf },
     port.options.pause,
     steps,
   );
-  return {
+  const row = {
     ...emptyRow("conversation", id),
     source,
     users,
     members: members.map(({ contextId }) => contextId),
     steps: rows,
     agents: tracedAgentsOf(conversation),
+    senders: tracedSendersOf(conversation),
     // The marks count steps, so they do not fit a row that leaves some to another service.
     history: rows.length === steps.length ? historyMarksOf(conversation, steps) : undefined,
     notices,
     line: lineOf(rated, steps),
   };
+  return { row, conversation: rated, steps };
 }
 
 /** The result of a tool call may come after the cut. */
-async function beginningOf(port: RowPort, id: string, { conversation }: Reading): Promise<ListedRow> {
+async function beginningOf(port: RowPort, id: string, lean: Reading): Promise<ListedRow> {
+  const { conversation } = lean;
   if (conversation === undefined) return emptyRow("conversation", id);
-  const row = await rowOf(port, conversation);
+  const { row } = await rowOf(port, conversation, lean);
   return { ...row, steps: row.steps.filter(({ status }) => status !== "pending") };
 }
 

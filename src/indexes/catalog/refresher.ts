@@ -1,6 +1,6 @@
 /**
- * Reads stale contexts, and stores their rows. The job and all questions share each reading, and it outlasts a question that stops
- * waiting.
+ * Reads stale contexts, or takes their rows from the servers to which they fall, and stores the rows. The job and all questions share
+ * each reading, and it outlasts a question that stops waiting.
  *
  * @module
  */
@@ -8,6 +8,7 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { gauge } from "../../core/memory-gauge.ts";
 import type { Row } from "../../readers/rows/row.ts";
+import type { StartCause } from "../../readers/shared-reading.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
@@ -17,6 +18,7 @@ import { KeptReaders } from "../../readers/kept-readers.ts";
 import { erasedRow, readRow, type RowReading } from "./read-row.ts";
 import { type BatchOrder, RowBatches } from "./row-batches.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
+import { readingOf } from "./stored-rows.ts";
 import { threadTime } from "../../system/thread-time.ts";
 
 export interface ReadCost {
@@ -25,12 +27,34 @@ export interface ReadCost {
   readonly isConversation: boolean;
 }
 
+/** The contexts that this server has read, and those whose rows it has taken from others. */
+export interface RowCounts {
+  read: number;
+  taken: number;
+  /** The conversations that it has read from their first entry. */
+  readonly fromStart: Record<StartCause, number>;
+}
+
 export interface RefreshOptions {
   /** Ends the call before its next context. */
   readonly signal: AbortSignal;
   readonly onRead?: (id: string, cost: ReadCost) => void;
   /** Asked before each context. After `true` it stays marked. */
   readonly postpones?: (id: string) => boolean;
+  /** True if another server has asked for the rows, so that this one must read them itself. */
+  readonly isForOther?: boolean;
+  /** True if nobody waits for the call. */
+  readonly isForJob?: boolean;
+}
+
+/** One call of `refresh`. */
+interface Work extends RefreshOptions {
+  readonly begun: Snapshot;
+  /** The contexts that have not come in bulk, and are not known to be left for later. */
+  readonly left: Set<string>;
+  readonly failures: unknown[];
+  /** The number of rows from batches and from other servers. */
+  inBulk: number;
 }
 
 /** A transaction is written once it has so many rows, or so many steps. */
@@ -39,6 +63,11 @@ const batchSteps = 4096;
 
 export class Refresher {
   readonly readers: KeptReaders;
+  readonly counts: RowCounts = {
+    read: 0,
+    taken: 0,
+    fromStart: { unknown: 0, changed: 0, irregular: 0, size: 0 },
+  };
   readonly #parts: CatalogParts;
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
@@ -62,6 +91,7 @@ export class Refresher {
       ledger: parts.ledger,
       readers,
       threads: parts.threads,
+      isBackground: true,
       attributeNames: parts.attributeNames,
       signal: stopped,
       pause: timeSlices(parts.clock),
@@ -71,7 +101,7 @@ export class Refresher {
     this.#batches = new RowBatches(this.#call, parts.lanes);
   }
 
-  /** True if the last call has read many contexts, all in batches. A call for several transactions is then short, and more efficient. */
+  /** True if the last call has got many rows, all in bulk. A call for several transactions is then short, and more efficient. */
   get meetsSmallContexts(): boolean {
     return this.#meetsSmallContexts;
   }
@@ -80,33 +110,68 @@ export class Refresher {
    * Reads those of the contexts that are marked. Some may still be marked afterwards. Returns false if the catalog cannot be used any more. A context
    * that cannot be read holds up no other: the call rejects with its failure at the end.
    */
-  async refresh(ids: readonly string[], { signal, onRead, postpones }: RefreshOptions): Promise<boolean> {
-    const { lanes, clock, store } = this.#parts;
+  async refresh(ids: readonly string[], options: RefreshOptions): Promise<boolean> {
     if (ids.length === 0) return true;
     const begun = await this.#writer.snapshot();
     if (begun === undefined) return false;
     await this.#parts.attributeNames?.reach(begun.manifest.attributeNames?.version ?? 0);
-    const failures: unknown[] = [];
-    const marked = (await store.marksOf(ids)).map(({ id }) => id);
-    const erased = await this.#parts.erasedAmong?.(marked);
-    const left = new Set(marked);
-    const isDue = (id: string): boolean => {
-      if (signal.aborted || this.#isOwned(id) || postpones?.(id) === true) left.delete(id);
-      return left.has(id);
-    };
-    let batched = 0;
+    const marked = await this.#markedAmong(ids);
+    const work: Work = { ...options, begun, left: new Set(marked), failures: [], inBulk: 0 };
+    if (options.isForOther === true) await this.#read(marked, work);
+    else {
+      await this.#takeOrRead(marked, work);
+      this.#meetsSmallContexts = marked.length >= batchRows && work.inBulk === marked.length;
+    }
+    await this.#store();
+    if (work.failures.length > 0) throw work.failures[0];
+    return true;
+  }
+
+  /** Reads this server's contexts while the others read theirs, and then those whose rows have not come. */
+  async #takeOrRead(marked: readonly string[], work: Work): Promise<void> {
+    const unbegun = marked.filter((id) => !this.#begun.has(id));
+    const byServer = this.#parts.others?.divide(unbegun, work.begun.manifest) ?? new Map<string, string[]>();
+    if (byServer.size === 0) return await this.#read(marked, work);
+    const theirs = new Set([...byServer.values()].flat());
+    const own = marked.filter((id) => !theirs.has(id));
+    const taken = Array.from(byServer, ([server, ids]) => this.#take(server, ids, work));
+    const outcomes = await Promise.allSettled([...taken, this.#read(own, work)]);
+    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+    const missing = [...theirs.intersection(work.left)];
+    if (missing.length === 0) return;
+    // The rows so far may take the marks of their members away.
+    await this.#store();
+    await this.#read(await this.#markedAmong(missing), work);
+  }
+
+  async #take(server: string, ids: readonly string[], work: Work): Promise<void> {
+    const due = ids.filter((id) => this.#isDue(id, work));
+    for await (const rows of this.#parts.others?.rowsFrom(server, due, work.begun.manifest) ?? []) {
+      for (const given of rows) {
+        await this.#call.pause();
+        const reading = work.left.has(given.id) ? readingOf(given) : undefined;
+        if (reading === undefined) continue;
+        this.counts.taken += 1;
+        this.#addOfBulk(reading, given.cpuMs, work);
+        if (this.#isBatchFull) await this.#store();
+      }
+      if (work.signal.aborted) return;
+    }
+  }
+
+  async #read(ids: readonly string[], work: Work): Promise<void> {
+    const { lanes, clock } = this.#parts;
+    const erased = await this.#parts.erasedAmong?.(ids);
     const order: BatchOrder = {
-      wants: (id) => erased?.has(id) !== true && !this.#begun.has(id) && isDue(id),
+      smallReader: work.isForJob === true ? this.#parts.smallReader : undefined,
+      wants: (id) => erased?.has(id) !== true && !this.#begun.has(id) && this.#isDue(id, work),
       onRead: (reading, cpuMs) => {
-        const { id, kind } = reading.row;
-        left.delete(id);
-        batched += 1;
-        if (!this.#begun.has(id)) this.#begun.set(id, Promise.resolve(this.#add(reading, begun)));
-        onRead?.(id, { cpuMs, isConversation: kind !== "part" });
+        this.counts.read += 1;
+        this.#addOfBulk(reading, cpuMs, work);
       },
     };
-    for (let at = 0; at < marked.length; at += batchRows) {
-      const read = this.#batches.read(marked.slice(at, at + batchRows), order);
+    for (let at = 0; at < ids.length; at += batchRows) {
+      const read = this.#batches.read(ids.slice(at, at + batchRows), order);
       try {
         // The earlier rows are stored while the threads read these.
         if (at > 0) await this.#store();
@@ -114,28 +179,41 @@ export class Refresher {
         await read;
       }
     }
-    const single = [...left];
-    this.#meetsSmallContexts = marked.length >= batchRows && batched === marked.length;
+    const single = ids.filter((id) => work.left.has(id));
     await inLanes(single, lanes, async (id) => {
       const batchEnd = this.#batches.endOf(id);
       if (batchEnd !== undefined) await batchEnd;
-      if (!isDue(id)) return;
+      if (!this.#isDue(id, work)) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
       let threadMs: number | undefined;
       const call = { ...this.#call, onThreadTime: (ms: number) => (threadMs = (threadMs ?? 0) + ms) };
-      const kind = await this.#readOnce(id, begun, () =>
+      const kind = await this.#readOnce(id, work.begun, () =>
         erased?.has(id) === true ? erasedRow(id) : readRow(call, id),
       ).catch((error: unknown) => {
-        failures.push(error);
+        work.failures.push(error);
       });
       const allLanesMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
       const cpuMs = threadMs ?? allLanesMs / Math.min(lanes, single.length);
-      onRead?.(id, { cpuMs, isConversation: kind !== "part" });
+      work.onRead?.(id, { cpuMs, isConversation: kind !== "part" });
       if (this.#isBatchFull) await this.#store();
     });
-    await this.#store();
-    if (failures.length > 0) throw failures[0];
-    return true;
+  }
+
+  async #markedAmong(ids: readonly string[]): Promise<string[]> {
+    return (await this.#parts.store.marksOf(ids)).map(({ id }) => id);
+  }
+
+  #isDue(id: string, { signal, postpones, left }: Work): boolean {
+    if (signal.aborted || this.#isOwned(id) || postpones?.(id) === true) left.delete(id);
+    return left.has(id);
+  }
+
+  #addOfBulk(reading: RowReading, cpuMs: number, work: Work): void {
+    const { id, kind } = reading.row;
+    work.left.delete(id);
+    work.inBulk += 1;
+    if (!this.#begun.has(id)) this.#begun.set(id, Promise.resolve(this.#add(reading, work.begun)));
+    work.onRead?.(id, { cpuMs, isConversation: kind !== "part" });
   }
 
   get #isBatchFull(): boolean {
@@ -150,7 +228,9 @@ export class Refresher {
   #readOnce(id: string, begun: Snapshot, read: () => RowReading | Promise<RowReading>): Promise<Row["kind"]> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        return this.#add(await read(), begun);
+        const reading = await read();
+        this.counts.read += 1;
+        return this.#add(reading, begun);
       } catch (error) {
         this.#begun.delete(id);
         throw error;
@@ -159,6 +239,7 @@ export class Refresher {
   }
 
   #add(reading: RowReading, begun: Snapshot): Row["kind"] {
+    if (reading.startCause !== undefined) this.counts.fromStart[reading.startCause] += 1;
     this.#unstored.push({ ...reading, begun });
     return reading.row.kind;
   }

@@ -36,6 +36,8 @@ const hasAgents = 1 << 7;
 const hasHistory = 1 << 8;
 const hasOverlaps = 1 << 9;
 const hasServices = 1 << 10;
+const hasSenders = 1 << 11;
+const ownsMembers = 1 << 12;
 /** The bits from here on are the revision that has read the row, or 0 for an earlier one. */
 const revisionShift = 14;
 const none: readonly string[] = [];
@@ -54,6 +56,8 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
       (standIn === undefined ? 0 : hasStandIn) |
       (agents === undefined ? 0 : hasAgents) |
       (services === undefined ? 0 : hasServices) |
+      (row.senders === undefined ? 0 : hasSenders) |
+      (row.ownsMembers === true ? ownsMembers : 0) |
       (history === undefined ? 0 : hasHistory) |
       (overlaps === undefined ? 0 : hasOverlaps) |
       (row.isOutdated === true ? 0 : catalogRevision << revisionShift),
@@ -68,7 +72,11 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
   if (services !== undefined) packer.section((section) => section.texts(services));
   if (standIn !== undefined) packer.sized(encodeBody(standIn));
   const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
-  packer.section((section) => section.texts(row.users));
+  packer.section((section) => {
+    section.texts(row.users);
+    // A server that does not know them passes over the rest of a section.
+    if (row.senders !== undefined) section.texts(row.senders);
+  });
   packer.section((section) => {
     for (const ids of [members, row.probed, row.listed, others]) section.ids(ids, id);
   });
@@ -87,8 +95,8 @@ export function decodeBody(id: string, bytes: Uint8Array): Row {
 
 /** Returns the row as plain objects, with any further fields that it was given, and without its stand-in. */
 export function copyOf<Copied extends Row>(row: Copied): Copied {
-  const { users, members, probed, listed, history, services, steps } = row;
-  return { ...row, users, members, probed, listed, history, services, steps: steps.map(copyOfStep) };
+  const { users, members, probed, listed, history, services, senders, steps } = row;
+  return { ...row, users, members, probed, listed, history, services, senders, steps: steps.map(copyOfStep) };
 }
 
 /** Is faster than `steps` for a stored row, to which it moves `packed`. Once `steps` has been used, it gives those objects. */
@@ -119,11 +127,13 @@ class PackedRow implements Row, StepDetails {
   readonly notices: readonly string[];
   readonly agents: Row["agents"];
   readonly overlaps: Row["overlaps"];
+  readonly ownsMembers: true | undefined;
   readonly isOutdated: true | undefined;
   readonly #bytes: Uint8Array;
   readonly #standIn: Row | undefined;
   readonly #historyAt: number | undefined;
   readonly #servicesAt: number | undefined;
+  readonly #hasSenders: boolean;
   readonly #usersAt: number;
   readonly #contextsAt: number;
   readonly #stepsAt: number;
@@ -148,6 +158,8 @@ class PackedRow implements Row, StepDetails {
     this.#historyAt = bits & hasHistory ? unpacker.skipSection() : undefined;
     this.overlaps = bits & hasOverlaps ? unpackOverlaps(unpacker, id) : undefined;
     this.#servicesAt = bits & hasServices ? unpacker.skipSection() : undefined;
+    this.#hasSenders = (bits & hasSenders) !== 0;
+    this.ownsMembers = bits & ownsMembers ? true : undefined;
     this.isOutdated = bits >> revisionShift < catalogRevision ? true : undefined;
     this.#bytes = bytes;
     this.#standIn =
@@ -172,6 +184,13 @@ class PackedRow implements Row, StepDetails {
 
   get users(): readonly string[] {
     return (this.#users ??= this.#from(this.#usersAt).texts());
+  }
+
+  get senders(): Row["senders"] {
+    if (!this.#hasSenders) return undefined;
+    const unpacker = this.#from(this.#usersAt);
+    unpacker.texts();
+    return unpacker.texts();
   }
 
   get members(): readonly string[] {

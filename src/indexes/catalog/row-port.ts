@@ -13,7 +13,16 @@ import { limits } from "../../core/limits.ts";
 import { missingPartsGap } from "../../core/parsed-sentences.ts";
 import { asLedgerError, refused } from "../../core/reasons.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
+import type { KeptReaders } from "../../readers/kept-readers.ts";
+import type { DecodedTraces } from "../../readers/read-progress.ts";
+import type { ResumePoint } from "../../readers/resuming/resume-point.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
+
+interface Keeping {
+  /** True to drop the conversation's kept readers for the point. */
+  readonly replacesReaders?: boolean;
+  readonly decoded?: DecodedTraces | undefined;
+}
 
 const emptyPage: Page = { entries: [], bytes: 0, next: undefined };
 
@@ -26,6 +35,9 @@ export class RowPort extends LedgerPort {
   readonly damage = new Map<string, LedgerError>();
   readonly acceptsGaps: boolean;
   readonly #erasures = new Map<string, readonly RecordedErasure[]>();
+  readonly #readers: KeptReaders | undefined;
+  /** As `KeptReaders.erasures`, before anything was read. */
+  readonly #erasuresAtStart: number | undefined;
 
   /** A list that a node has not answered is a failure, unless the call wants to be told of it. */
   constructor(call: ReadingCall) {
@@ -35,10 +47,49 @@ export class RowPort extends LedgerPort {
       onUnanswered: call.onUnanswered ?? refuseUnanswered,
     });
     this.acceptsGaps = call.onUnanswered !== undefined;
+    this.#readers = call.readers;
+    this.#erasuresAtStart = call.readers?.erasures;
+  }
+
+  /** Returns the point of a conversation, and notes the services of its closed turns. */
+  takeUp(id: string): ResumePoint | undefined {
+    const point = this.#readers?.resumePoints.get(id);
+    this.noteServices(point?.services ?? []);
+    return point;
+  }
+
+  /** As `ResumePoints.takeDecoded`. */
+  takeDecoded({ id }: ResumePoint): DecodedTraces | undefined {
+    return this.#readers?.resumePoints.takeDecoded(id);
+  }
+
+  /** Drops a point that has not fitted, and all that was noted with it. */
+  giveUp({ id }: ResumePoint): void {
+    this.#readers?.resumePoints.reject(id);
+    for (const notes of [this.probed, this.listed, this.services]) notes.clear();
+    this.release();
+  }
+
+  /** Tells if the reading depends on more than the members and their feedback. */
+  hasLookedBeyond(members: readonly string[]): boolean {
+    return (
+      this.listed.size > 0 || !this.probed.difference(new Set(members)).values().every(isFeedbackContext)
+    );
+  }
+
+  keep(point: ResumePoint, { replacesReaders = false, decoded }: Keeping): void {
+    const readers = this.#readers;
+    if (readers === undefined || readers.erasures !== this.#erasuresAtStart || this.hasSkippedEntries) return;
+    if (readers.resumePoints.keep(point, decoded) && replacesReaders) readers.drop(point.id);
   }
 
   override get hasSkippedEntries(): boolean {
     return this.damage.size > 0;
+  }
+
+  /** A turn is read at most once more, as the overlap of a resume point. */
+  protected override get cachesTraces(): boolean {
+    return false;
   }
 
   override noteProbe(contextId: string): void {

@@ -6,14 +6,14 @@
  */
 
 import { refused } from "../../core/reasons.ts";
-import { feedbackContextsOf } from "../../readers/feedback/contexts.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
-import { type PackedContexts, packContexts, unpackContexts } from "../../readers/threads/messages.ts";
+import { packContexts, unpackContexts } from "../../readers/threads/messages.ts";
 import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 import { answerFrom } from "../../record/ledger/context-set.ts";
 import { getDefaults } from "../../record/ledger/ledger-api.ts";
 import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import { readRowHere, type RowReading } from "./read-row.ts";
+import { smallContextMax, type SmallContexts, withFeedback } from "./stored-small-contexts.ts";
 
 /** All entries of each context, by its id. */
 export type WholeContexts = ReadonlyMap<string, readonly StoredEntry[]>;
@@ -24,15 +24,7 @@ export interface SmallContext {
   readonly contexts: WholeContexts;
 }
 
-interface SmallRowsInput {
-  readonly ids: readonly string[];
-  readonly contexts: PackedContexts;
-}
-
-/** Above this, kept readers save more than a shared task. */
-export const smallContextMax = { entries: 64, bytes: 64 * 1024 } as const;
-
-export const smallRowsTask: ReadingTask<SmallRowsInput, Promise<RowReading[]>> = {
+export const smallRowsTask: ReadingTask<SmallContexts, Promise<RowReading[]>> = {
   name: "small rows",
   async run(call, { ids, contexts }) {
     const given = callWithin(call, unpackContexts(contexts));
@@ -51,23 +43,24 @@ export const smallRowsTask: ReadingTask<SmallRowsInput, Promise<RowReading[]>> =
 export async function fetchSmall(call: ReadingCall, id: string): Promise<SmallContext | undefined> {
   const { ledger, holder, signal } = call;
   const { entries: limit, bytes: maxBytes } = smallContextMax;
-  const contexts = new Map<string, readonly StoredEntry[]>();
-  for (const contextId of [id, ...feedbackContextsOf(id, false, [])]) {
+  const contexts = await withFeedback(id, async (contextId) => {
     await call.pause();
     const request = { ...getDefaults, contextId, limit, maxBytes, isCheck: true, holder };
     const { entries, latestSequence } = await ledger.get(request, signal);
     // A page has its first entry at any size.
-    if (entries.length < latestSequence || (entries[0]?.wire.length ?? 0) > maxBytes) return undefined;
-    contexts.set(contextId, entries);
-  }
-  return { id, contexts };
+    return entries.length < latestSequence || (entries[0]?.wire.length ?? 0) > maxBytes ? undefined : entries;
+  });
+  return contexts && { id, contexts };
+}
+
+export function joinSmall(small: readonly SmallContext[]): SmallContexts {
+  const ids = small.map(({ id }) => id);
+  return { ids, contexts: packContexts(new Map(small.flatMap((each) => [...each.contexts]))) };
 }
 
 /** Returns the readings that needed no further contexts. The id of the first selects the thread. */
-export function readSmallRows(call: ReadingCall, small: readonly SmallContext[]): Promise<RowReading[]> {
-  const ids = small.map(({ id }) => id);
-  const contexts = packContexts(new Map(small.flatMap((each) => [...each.contexts])));
-  return runTask(smallRowsTask, call, ids[0] ?? "", { ids, contexts });
+export function readSmallRows(call: ReadingCall, small: SmallContexts): Promise<RowReading[]> {
+  return runTask(smallRowsTask, call, small.ids[0] ?? "", small);
 }
 
 /** Returns a call that has only these contexts. It notes each other read, because a reader may pass over the refusal. */

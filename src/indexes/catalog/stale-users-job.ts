@@ -15,7 +15,7 @@ import { markPages } from "./stored-rows.ts";
 const passEveryMs = 4000;
 /** The job rests at least this multiple of a pass's time. */
 const restFactor = 4;
-/** It sleeps from so long after the last question. */
+/** It sleeps unless two questions have come in this time. */
 const demandMs = 600_000;
 /** A larger backlog is that of a build, whose contexts are read soon. */
 const marksMax = 5000;

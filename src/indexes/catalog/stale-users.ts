@@ -68,7 +68,8 @@ export class StaleUsers {
   readonly #scans: NameScans;
   readonly #lookUps: SearchLookUps;
   #memory: Memory | undefined;
-  #askedMs = -Infinity;
+  /** Of the last two questions. */
+  #askedMs = { earlier: -Infinity, last: -Infinity };
   #nextQuestion = Promise.withResolvers<void>();
 
   /** `stopped` ends all reads. */
@@ -82,20 +83,29 @@ export class StaleUsers {
       list: (range) => rounds.track(parts.ledger.list(range)),
     };
     const hold = (bytes: number): unknown => bytes > 0 && stopped.throwIfAborted();
-    this.#call = { ledger, threads, attributeNames, signal: stopped, pause: timeSlices(clock), hold };
+    // Questions wait for these tasks. A background thread would also compile the readers once more.
+    this.#call = {
+      ledger,
+      threads,
+      attributeNames,
+      signal: stopped,
+      pause: timeSlices(clock),
+      hold,
+    };
     this.#lookUps = searchLookUps(parts.store, rounds);
     this.#scans = new NameScans(this.#call, rounds);
   }
 
   noteQuestion(): void {
-    this.#askedMs = this.#parts.clock.monotonicMs();
+    this.#askedMs = { earlier: this.#askedMs.last, last: this.#parts.clock.monotonicMs() };
     this.#nextQuestion.resolve();
     this.#nextQuestion = Promise.withResolvers();
   }
 
-  /** Waits for a question about a user, unless one has come within the time. */
+  /** Waits until two questions about users have come within the time. A single one is no sign of further ones. */
   async untilWanted(withinMs: number): Promise<void> {
-    if (this.#parts.clock.monotonicMs() - this.#askedMs > withinMs) await this.#nextQuestion.promise;
+    while (this.#parts.clock.monotonicMs() - this.#askedMs.earlier > withinMs)
+      await this.#nextQuestion.promise;
   }
 
   /**

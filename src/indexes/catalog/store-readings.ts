@@ -87,7 +87,8 @@ class Plan {
       this.#rows.delete(id);
       if (this.#marks.delete(id)) this.#unmarked.push(id);
     }
-    if (row.kind === "conversation" || row.probed.length > 0 || reading.isStore === true) this.#rows.set(row);
+    if (row.kind === "conversation" || row.probed.length > 0 || reading.isStore === true)
+      this.#rows.set(settled.size > 1 ? { ...row, ownsMembers: true } : row);
     // A former member may be a conversation of its own now.
     for (const id of before?.members ?? [])
       if (!settled.has(id) && this.#rows.get(id) === undefined) this.#mark(id, mark.first);

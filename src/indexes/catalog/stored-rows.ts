@@ -13,14 +13,16 @@ import {
   type StoredRow,
   type WrittenRow,
 } from "../../record/store/catalog-store.ts";
+import type { GivenRow } from "./catalog-parts.ts";
 import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 import { successorOf } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
+import { isStoreContext } from "./labels.ts";
 import { columnsOf, decodeLine, encodeLine } from "./line.ts";
 import { pagesOf } from "./pages.ts";
-import { emptyRow } from "./read-row.ts";
-import { decodeBody, encodeBody } from "./row-body.ts";
-import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import { emptyRow, type RowReading } from "./read-row.ts";
+import { copyOf, decodeBody, encodeBody } from "./row-body.ts";
+import { type ListedRow, noRelatives, type Row } from "../../readers/rows/row.ts";
 import { standInOf } from "./stand-in.ts";
 
 export type RowFilter = Pick<RowQuery, "ids" | "keys" | "ranges" | "flags">;
@@ -50,6 +52,15 @@ export function listedRowOf(stored: StoredRow): ListedRow {
   const { id, line } = stored;
   if (line === undefined || !isIntact(id, line)) return emptyRow("emptied", id);
   return Object.assign(rowOf(stored), { line: decodeLine(id, withoutChecksum(line)) });
+}
+
+/** Returns the reading from which another catalog has made a row; undefined if the row is damaged. */
+export function readingOf(given: GivenRow): RowReading | undefined {
+  const stored = listedRowOf({ ...given, rank: 0n });
+  if (stored.kind === "emptied") return undefined;
+  // Relatives and overlaps depend on the other rows of a catalog.
+  const row = { ...copyOf(stored), ...noRelatives, overlaps: undefined };
+  return { row, ownsMembers: row.ownsMembers === true, isStore: isStoreContext(row.id) };
 }
 
 /** Returns the first rows in the order of their ids. */

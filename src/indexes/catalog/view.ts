@@ -35,7 +35,7 @@ import { readRow } from "./read-row.ts";
 import type { Rights } from "./rights.ts";
 import { type Behind, behindInUpgrade, noneBehind } from "./rows-behind.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
-import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
+import { findStored, listedRowOf, pageRows, rowOf } from "./stored-rows.ts";
 import { stampOf } from "./stretches.ts";
 
 export interface ViewParts {
@@ -141,6 +141,30 @@ export class View implements CatalogView {
     ]);
     const others = [...dependents, ...own.flatMap(({ overlaps = [] }) => overlaps)].map(({ id }) => id);
     return [...own, ...(await this.rowsOf(others))];
+  }
+
+  async *pagesWithOrigins(
+    origins: readonly number[],
+    exceptIds: readonly string[],
+  ): AsyncGenerator<Row[], void> {
+    const { store, snapshot, rights, call } = this.#parts;
+    const ids = new Set(exceptIds);
+    for (const some of origins.values().chunks(idsPerStatement)) {
+      const keys = some.map((origin) => snapshot.keys.origin(origin));
+      const query = {
+        keys,
+        flags: rowFlags.conversation,
+        order: "id",
+        limit: pageRows,
+        withLines: false,
+      } as const;
+      for await (const page of pagesOf((after) => store.rows({ ...query, after }).catch(rethrowFailedRead))) {
+        const added = page.rows.filter(({ id }) => !ids.has(id) && rights.mayRead(id));
+        for (const { id } of added) ids.add(id);
+        yield (await this.#visible(added, rowOf)).map(({ row }) => row);
+        await call.pause();
+      }
+    }
   }
 
   async tally(query: TallyQuery): Promise<RowGroup[]> {

@@ -109,6 +109,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     const { stored, order } = snapshot;
     if (stored?.erasures !== this.#erasures || stored?.position === order.end)
       this.#parts.builder.dropKept?.();
+    if (stored?.erasures !== this.#erasures) this.#parts.builder.afterErasure?.();
     this.#erasures = stored?.erasures;
     if (this.#kept !== undefined) return await this.#keep(this.#kept, snapshot, signal);
     const task = this.#duty.task(snapshot);
@@ -163,7 +164,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     this.progress.note(snapshot);
     this.#pace.observe(snapshot.order.end);
     if (isWoken) return collectMs;
-    if (this.#pace.restMs > 0) return Math.min(collectMs, this.#pace.restMs);
+    if (this.#pace.restMs > 0) return this.#pace.pauseMs;
     this.#outcome = await this.step(snapshot, signal);
     if (this.#kept !== undefined && !snapshot.exists) return pollMs;
     return this.#outcome === "collecting" ? collectMs : 0;
@@ -196,7 +197,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     if (!isMergeDue && !renews) return await this.#addBatch(usable, order.end, signal);
     const beganMs = parts.clock.monotonicMs();
     try {
-      await (renews ? this.#indexer.renew(usable, outdated, signal) : this.#indexer.merge());
+      await (renews ? this.#indexer.renew(usable, outdated, signal) : this.#indexer.merge(usable));
     } catch (error) {
       if (!(error instanceof SegmentError)) throw error;
       await this.#index.unreadable(error.segment);
@@ -212,7 +213,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     const entriesMax = Math.min(isFull ? entriesUnderFullLoad : Infinity, Math.ceil(bytes / entryBytes));
     const batch = await this.#indexer.addBatch(manifest, { entriesMax, bytesMax: 2 * bytes, end }, signal);
     this.#isOvertaken = !batch.isStored;
-    this.#pace.worked(beganMs, batch.entries.length, batch.bytes);
+    this.#pace.worked(beganMs, batch.entryCount, batch.bytes);
     return batch.position < end ? "more" : "collecting";
   }
 

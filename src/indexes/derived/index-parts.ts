@@ -3,6 +3,7 @@ import type { Log } from "../../core/log.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { OtherWriters, Store } from "../../record/ledger/store-port.ts";
 import type { BatchReader } from "./batch.ts";
+import type { BuildingReader } from "./built-batch.ts";
 import type { IndexStore } from "../../record/store/index-store.ts";
 import type { IndexDefinition } from "./manifest.ts";
 import type { SegmentEngine } from "./segments.ts";
@@ -26,8 +27,12 @@ export interface IndexParts extends IndexSource {
   /** True if this server has no settings for the index. It then neither extends nor deletes a stored one. */
   readonly onlyKeeps?: boolean | undefined;
   readonly batchReader?: BatchReader | undefined;
+  /** Only for an index whose builder leaves entries as they are. */
+  readonly buildingReader?: BuildingReader | undefined;
   readonly indexStore: IndexStore;
   readonly engine: Omit<SegmentEngine, "build">;
+  /** Works at a low priority, so it is never called within an edit: erasures wait for those. */
+  readonly background?: Pick<SegmentEngine, "build" | "merge"> | undefined;
   readonly random: Random;
   readonly log: Log;
 }

@@ -4,14 +4,15 @@
  * @module
  */
 
+import { backgroundFirst } from "./background-first.ts";
 import { type Batch, type BatchLimits, readBatch, stillStored } from "./batch.ts";
-import type { DerivedIndex } from "./derived-index.ts";
+import { type BatchOutline, type BuiltBatch, outlineOf } from "./built-batch.ts";
+import { type DerivedIndex, isOutage } from "./derived-index.ts";
 import type { LedgerEntry } from "./entry-reader.ts";
-import type { IndexSource } from "./index-parts.ts";
+import type { IndexParts } from "./index-parts.ts";
 import type { IndexEdit } from "./manifest-writer.ts";
 import type { Manifest, StoredSegment } from "./manifest.ts";
 import { planMerge } from "./merge-plan.ts";
-import { markAt } from "./position-mark.ts";
 import { inTime, removeEntries, rewrite } from "./segment-edits.ts";
 import {
   type BuiltSegment,
@@ -33,10 +34,12 @@ export interface BatchBuilder<Entry extends LedgerEntry> extends Pick<SegmentEng
   readonly retryAfterMs?: (error: unknown) => number | undefined;
   /** Drops what `prepare` has kept for another attempt. Never called during `prepare`. */
   readonly dropKept?: () => void;
+  /** Called at the first step after an erasure on any server, to drop what `build` remembers of earlier entries. */
+  readonly afterErasure?: () => void;
   /** Set if segments of an earlier revision are to be built again. They answer until then. */
   readonly renewal?: {
     readonly isOutdated: (segment: SegmentInfo) => boolean;
-    readonly rebuild: (source: IndexSource, set: SegmentSet, signal: AbortSignal) => Promise<RebuiltSegment>;
+    readonly rebuild: (parts: IndexParts, set: SegmentSet, signal: AbortSignal) => Promise<RebuiltSegment>;
   };
 }
 
@@ -45,7 +48,7 @@ export interface RebuiltSegment extends Pick<Batch, "lacksDamaged"> {
   readonly built: BuiltSegment | undefined;
 }
 
-export interface AddedBatch extends Batch {
+export interface AddedBatch extends BatchOutline {
   /** False if the index had moved meanwhile. */
   readonly isStored: boolean;
 }
@@ -60,21 +63,54 @@ export class Indexer<Entry extends LedgerEntry> {
     this.#builder = builder;
   }
 
-  /** Indexes entries after the position of `base`, and returns them. Writes nothing if the index has moved meanwhile. */
+  /** Indexes entries after the position of `base`. Writes nothing if the index has moved meanwhile. */
   async addBatch(base: Manifest, limits: BatchLimits, signal: AbortSignal): Promise<AddedBatch> {
-    const { parts, writer } = this.#index;
+    const { parts } = this.#index;
     const bounds = { ...limits, entriesMax: Math.min(limits.entriesMax, this.#builder.batchEntriesMax) };
+    const building = parts.buildingReader?.builtBatch(base, bounds, parts.hasRemovals);
+    const built = building && (await inTime(parts.clock, building));
+    if (built !== undefined && (await this.#store(base, built, signal))) return { ...built, isStored: true };
+    return await this.#addInParts(base, bounds, signal);
+  }
+
+  /** This thread has the entries, so it can leave out those that are erased during the build. */
+  async #addInParts(base: Manifest, limits: BatchLimits, signal: AbortSignal): Promise<AddedBatch> {
+    const { parts } = this.#index;
     const batch =
-      (await parts.batchReader?.batch(base, bounds, parts.hasRemovals)) ??
-      (await readBatch(parts, base, bounds, signal));
-    const mark = await markAt(parts, batch.position);
+      (await parts.batchReader?.batch(base, limits, parts.hasRemovals)) ??
+      (await readBatch(parts, base, limits, signal));
+    const outline = await outlineOf(parts, batch);
     let entries = batch.entries.length === 0 ? [] : await this.#builder.prepare(batch.entries, signal);
-    let built = await this.#build(base, entries);
+    const background: Pick<SegmentEngine<Entry>, "build"> | undefined = parts.background;
+    let segment = await backgroundFirst(background, this.#builder, (engine) =>
+      this.#build(engine, base, entries),
+    );
+    const isStored = await this.#store(base, { ...outline, segment }, signal, async () => {
+      const kept = await stillStored(parts, batch, entries);
+      if (kept.length < entries.length) segment = await this.#build(this.#builder, base, kept);
+      entries = kept;
+      return segment;
+    });
+    return { ...outline, isStored };
+  }
+
+  /** Returns false if the index has moved since `base`. After an erasure, only a segment from `withoutErased` can be stored. */
+  async #store(
+    base: Manifest,
+    batch: BuiltBatch,
+    signal: AbortSignal,
+    withoutErased?: () => Promise<BuiltSegment | undefined>,
+  ): Promise<boolean> {
+    const { parts, writer } = this.#index;
+    let { segment } = batch;
     let { erasures } = base;
     let isStored = false;
     // A promotion may have lost entries of the batch.
     const current = ({ manifest }: IndexEdit): Manifest | undefined =>
-      manifest?.seed === base.seed && manifest.orderId === base.orderId && manifest.position === base.position
+      manifest?.seed === base.seed &&
+      manifest.orderId === base.orderId &&
+      manifest.position === base.position &&
+      (manifest.erasures === erasures || withoutErased !== undefined)
         ? manifest
         : undefined;
     const hasRemoved = await writer.edit(async (edit) => {
@@ -84,16 +120,14 @@ export class Indexer<Entry extends LedgerEntry> {
       const manifest = current(edit);
       if (manifest === undefined) return isRewritten;
       if (manifest.erasures !== erasures) {
-        const kept = await stillStored(parts, batch, entries);
-        if (kept.length < entries.length) built = await this.#build(base, kept);
-        entries = kept;
+        segment = await withoutErased?.();
         erasures = manifest.erasures;
       }
-      const staged = built === undefined ? [] : [await edit.stage(built, base.position)];
+      const staged = segment === undefined ? [] : [await edit.stage(segment, base.position)];
       await edit.publish({
         ...manifest,
         position: batch.position,
-        mark,
+        mark: batch.mark,
         ...(batch.lacksDamaged && { lacksDamaged: true }),
         segments: [...manifest.segments, ...staged],
       });
@@ -102,11 +136,12 @@ export class Indexer<Entry extends LedgerEntry> {
     });
     // This node hears of no erasure in a replica that it has given away. An erasure that asks it wipes again, and tells why that fails.
     if (hasRemoved && batch.removed.length > 0) parts.store.wipe().catch(() => {});
-    return { ...batch, isStored };
+    return isStored;
   }
 
-  /** Does the next merge, if one is due. */
-  async merge(): Promise<void> {
+  /** Does the next merge, if one is due. If an erasure gets in its way, it is repeated while erasures wait, so it always ends. */
+  async merge(base: Manifest): Promise<void> {
+    if (await this.#mergeInBackground(base)) return;
     await this.#index.writer.edit(async (edit) => {
       const sources = planMerge(edit.manifest?.segments ?? []);
       const isReadable = edit.manifest?.definition.format === edit.parts.definition.format;
@@ -120,15 +155,47 @@ export class Indexer<Entry extends LedgerEntry> {
     const set = { index: parts.name, seed, segments: [source] };
     const { built, lacksDamaged = false } = (await this.#builder.renewal?.rebuild(parts, set, signal)) ?? {};
     await writer.edit(async (edit) => {
-      if (edit.manifest?.segments.some((segment) => editionOf(segment) === editionOf(source)) !== true)
-        return;
+      if (edit.manifest === undefined || !hasUnchanged(edit.manifest, [source])) return;
       if (lacksDamaged) await edit.publish({ ...edit.manifest, lacksDamaged: true });
       await edit.replace([source], built && (await edit.stage(built, source.after)));
     });
   }
 
-  async #build({ seed }: Manifest, entries: readonly Entry[]): Promise<BuiltSegment | undefined> {
-    if (entries.length === 0) return undefined;
-    return await inTime(this.#index.parts.clock, this.#builder.build(seed, entries));
+  /** Returns false if it has failed, or if a source has changed meanwhile. */
+  async #mergeInBackground({ seed, segments }: Manifest): Promise<boolean> {
+    const { parts, writer } = this.#index;
+    const sources = planMerge(segments);
+    const [first] = sources;
+    if (parts.background === undefined || first === undefined) return false;
+    let built: BuiltSegment | undefined;
+    try {
+      const set = { index: parts.name, seed, segments: sources };
+      built = await inTime(
+        parts.clock,
+        parts.background.merge(set, [], await parts.indexStore.allowsDeltas()),
+      );
+    } catch (error) {
+      if (isOutage(error)) throw error;
+      return false;
+    }
+    return await writer.edit(async (edit) => {
+      if (edit.manifest === undefined || !hasUnchanged(edit.manifest, sources)) return false;
+      await edit.replace(sources, built && (await edit.stage(built, first.after)));
+      return true;
+    });
   }
+
+  async #build(
+    engine: Pick<SegmentEngine<Entry>, "build">,
+    { seed }: Manifest,
+    entries: readonly Entry[],
+  ): Promise<BuiltSegment | undefined> {
+    if (entries.length === 0) return undefined;
+    const { clock, indexStore } = this.#index.parts;
+    return await inTime(clock, engine.build(seed, entries, await indexStore.allowsDeltas()));
+  }
+}
+
+function hasUnchanged({ segments }: Manifest, sources: readonly StoredSegment[]): boolean {
+  return new Set(segments.map(editionOf)).isSupersetOf(new Set(sources.map(editionOf)));
 }

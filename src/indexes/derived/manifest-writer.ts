@@ -98,14 +98,14 @@ export class IndexEdit {
 
   /** Writes the rows of a new segment, which the next `publish` must name. */
   async stage(
-    { rows, entries, bytes, firstMs, lastMs, revision }: BuiltSegment,
+    { rows, ...summary }: BuiltSegment,
     after: number,
     purpose: StagePurpose = "new",
   ): Promise<StoredSegment> {
     const { indexStore, name, random } = this.parts;
     const id = randomId(random);
     if (!(await indexStore.stage(name, this.#version, id, rows, purpose))) throw new VersionConflict();
-    return { id, after, entries, bytes, firstMs, lastMs, revision };
+    return { id, after, ...summary };
   }
 
   /** Overwrites rows of `source`, and publishes its holes. Returns false if the disk has no room. */

@@ -33,6 +33,7 @@ const fullCores = 0.5;
 const waitingAppends = { busy: 2, full: 4 } as const;
 const rateMsMin = 200;
 const timerSlackMs = 10;
+const measureMs = rateMsMin + timerSlackMs;
 const cpuMsMin = 30;
 const shares = { busy: 0.25, heavy: 0.5, full: 0.015, fullWithSpareCores: 0.25 } as const;
 const spareCoresFrom = 4;
@@ -78,6 +79,11 @@ export class Pace {
     return Math.max(0, endMs + tookMs * (1 / this.#share - 1) - this.#parts.clock.monotonicMs());
   }
 
+  /** The time until the load should be measured again during a rest, which ends with the load. */
+  get pauseMs(): number {
+    return Math.min(this.restMs, measureMs);
+  }
+
   /** Measures the load; `end` is the newest position of the commit order. */
   observe(end: number): void {
     const atMs = this.#parts.clock.monotonicMs();
@@ -105,7 +111,7 @@ export class Pace {
     const atMs = this.#parts.clock.monotonicMs();
     this.#rateFrom = { end, waitMs: this.#parts.appendWaitMs?.() ?? 0, atMs };
     this.#restFrom = { cpuMs: this.#parts.cpuMs(), atMs };
-    return rateMsMin + timerSlackMs;
+    return measureMs;
   }
 
   /** Takes a step that began at `beganMs` and has just ended, with the entries that it read. */

@@ -20,11 +20,11 @@ export async function rewrite(
   sources: readonly StoredSegment[],
   without: readonly SequenceRange[],
 ): Promise<void> {
-  const { name, engine, clock } = edit.parts;
+  const { name, engine, clock, indexStore } = edit.parts;
   const [source] = sources;
   assert(source !== undefined, "a rewrite has a source");
   const set = { index: name, seed: manifestOf(edit).seed, segments: sources };
-  const built = await inTime(clock, engine.merge(set, without));
+  const built = await inTime(clock, engine.merge(set, without, await indexStore.allowsDeltas()));
   const isErasure = sources.length === 1 && without.length > 0;
   await edit.replace(
     sources,

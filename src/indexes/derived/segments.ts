@@ -24,6 +24,8 @@ export interface SegmentSummary {
   readonly lastMs: number;
   /** Of the function from entries to terms; undefined if a server of 0.3.0 wrote the segment. */
   readonly revision?: number | undefined;
+  /** The postings that its deltas leave out. They take no room, but a merge works on each. */
+  readonly omitted?: number | undefined;
 }
 
 export interface SegmentInfo extends SegmentSummary {
@@ -71,12 +73,19 @@ export class SegmentError extends Error {
   }
 }
 
-/** Methods reject with SegmentError, or with the error of a failed read. */
+/**
+ * Methods reject with SegmentError, or with the error of a failed read. With `allowsDeltas` a new segment may store similar entries in
+ * a form that servers up to 0.7.0 cannot read.
+ */
 export interface SegmentEngine<Entry extends SourceEntry = SourceEntry> {
   /** Returns undefined if no entry is left. */
-  build(seed: number, entries: readonly Entry[]): Promise<BuiltSegment | undefined>;
+  build(seed: number, entries: readonly Entry[], allowsDeltas?: boolean): Promise<BuiltSegment | undefined>;
   /** Joins segments into one, without the entries in `without`. Returns undefined if no entry is left. */
-  merge(set: SegmentSet, without: readonly SequenceRange[]): Promise<BuiltSegment | undefined>;
+  merge(
+    set: SegmentSet,
+    without: readonly SequenceRange[],
+    allowsDeltas?: boolean,
+  ): Promise<BuiltSegment | undefined>;
   /** Takes entries out of the only segment of a set. Returns undefined if `merge` is to do that. */
   patch?(set: SegmentSet, without: readonly SequenceRange[]): Promise<SegmentPatch | undefined>;
   /** Returns the ids of the segments that have an entry in one of the ranges. */

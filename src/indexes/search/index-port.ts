@@ -50,6 +50,25 @@ export interface Candidate extends EntryPlace {
   /** After a fusion: true if only the ranking by meaning has the entry, which then needs no word of the query. */
   readonly isByMeaning?: boolean;
   readonly isPostponed?: boolean;
+  /** Set by `withInstructionsMarked`. */
+  readonly isInstruction?: boolean;
+}
+
+/**
+ * The factor of the score of a word that an entry has only in a model's instructions. It is so small that an entry without another
+ * word of the query ranks below all others, on every node.
+ */
+export const instructionWeight: number = 2 ** -80;
+/** A lower score comes from instructions alone. */
+export const instructionScoreMax: number = 2 ** 20 * instructionWeight;
+
+/** Takes a ranking by words. Entries that have them only in instructions get a mark in the place of their low weight. */
+export function withInstructionsMarked(candidates: readonly Candidate[]): Candidate[] {
+  return candidates.map((candidate) =>
+    candidate.score < instructionScoreMax
+      ? { ...candidate, score: candidate.score / instructionWeight, isInstruction: true }
+      : candidate,
+  );
 }
 
 /** Equal scores are ordered by place, the newest first. */
@@ -70,6 +89,8 @@ export type Ranking =
 export interface IndexConditions {
   /** A candidate has a word or field term of each group. */
   readonly required: readonly (readonly string[])[];
+  /** True if entries that have such a word only in a model's instructions may be left out. */
+  readonly outsideInstructions?: boolean | undefined;
   /** Both inclusive. */
   readonly fromMs: number | undefined;
   readonly throughMs: number | undefined;

@@ -5,11 +5,10 @@
  */
 
 import { eventOf, type SpanEvent } from "../formats/otel/span-events.ts";
-import type { Trace } from "../formats/otel/trace.ts";
 import { parseJson } from "../formats/values.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import { type FeedbackRecord, isEmpty, recordOf, type StoredFeedback } from "./record.ts";
+import { type FeedbackRecord, isEmpty, recordOf } from "./record.ts";
 
 export const evaluationEvent = "gen_ai.evaluation.result";
 
@@ -25,14 +24,6 @@ export function evaluationsIn(record: JsonObject, isSpan: boolean): FeedbackReco
 export function hasEvaluations({ key, payload }: Pick<Entry, "key" | "payload">): boolean {
   if (key !== "span" && key !== "log") return false;
   return evaluationsIn(asObject(parseJson(payload)), key === "span") !== undefined;
-}
-
-/** Leaves out the records that name another conversation than `segment`, if that is given. */
-export function evaluationsOfTrace({ spans, logs }: Trace, segment: string | undefined): StoredFeedback[] {
-  return [...spans, ...logs].flatMap(({ evaluations = [], named, contextId, sequence, timeNs }) => {
-    if (segment !== undefined && (named ?? segment) !== segment) return [];
-    return evaluations.map((evaluation) => ({ ...evaluation, contextId, sequence, timeNs, author: "" }));
-  });
 }
 
 function evaluationOf({ attributes }: SpanEvent, spanId: unknown): FeedbackRecord {

@@ -20,7 +20,7 @@ export interface StepFeedback {
 /** Feedback on the whole conversation, or on a message that is gone, goes to the step that was the last when it was given. */
 export function feedbackOfSteps(conversation: Conversation, steps: readonly Step[]): Map<Step, StepFeedback> {
   const found = new Map<Step, StepFeedback>();
-  const items = conversation.feedback?.filter((item) => item.thumb !== undefined || isNote(item)) ?? [];
+  const items = conversation.feedback?.filter(countsForStep) ?? [];
   if (items.length === 0) return found;
   const targets = new Targets(conversation);
   const byMessage = stepsByMessage(conversation.messages, steps);
@@ -34,6 +34,10 @@ export function feedbackOfSteps(conversation: Conversation, steps: readonly Step
     if (step !== undefined) found.set(step, joinedStepFeedback(found.get(step), own));
   }
   return found;
+}
+
+export function countsForStep(item: StoredFeedback): boolean {
+  return item.thumb !== undefined || isNote(item);
 }
 
 export function joinedStepFeedback(one: StepFeedback | undefined, other: StepFeedback): StepFeedback {

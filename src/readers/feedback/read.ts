@@ -6,8 +6,9 @@
 
 import { LedgerError } from "../../core/errors.ts";
 import type { Caveat } from "../caveat.ts";
-import type { Conversation, ConversationPort } from "../conversation.ts";
+import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
+import { spansWithId } from "../formats/otel/trace-parts.ts";
 import { parseJson } from "../formats/values.ts";
 import { unlessDenied } from "../members.ts";
 import { authorMetadataName } from "../../core/entry.ts";
@@ -34,12 +35,24 @@ const unreachable: Caveat = {
   affectsSums: false,
 };
 
-/** Returns the contexts that may have the feedback of one half of a chat. A trace's marker is a foreign entry. */
-function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
-  const ownerIds = members
-    .filter(({ role, foreign }) => role === "service" || (role === "trace" && foreign.length > 0))
-    .map(({ contextId }) => contextId);
-  return feedbackContextsOf(id, source === "otel", ownerIds);
+interface FeedbackOptions {
+  readonly acceptsGaps: boolean;
+  /** The owners of feedback among the members that a resume point leaves out. */
+  readonly earlierOwnerIds?: readonly string[];
+}
+
+/** A trace's marker is a foreign entry. */
+export function mayOwnFeedback({ role, foreign }: ReadMember): boolean {
+  return role === "service" || (role === "trace" && foreign.length > 0);
+}
+
+/** Returns the contexts that may have the feedback of one half of a chat. */
+function feedbackCandidatesOf(
+  { id, source, members }: Conversation,
+  earlierOwnerIds: readonly string[],
+): string[] {
+  const ownerIds = members.filter(mayOwnFeedback).map(({ contextId }) => contextId);
+  return feedbackContextsOf(id, source === "otel", [...earlierOwnerIds, ...ownerIds]);
 }
 
 /**
@@ -49,12 +62,12 @@ function feedbackCandidatesOf({ id, source, members }: Conversation): string[] {
 export async function withFeedback(
   port: ConversationPort,
   half: Conversation,
-  { acceptsGaps }: { readonly acceptsGaps: boolean },
+  { acceptsGaps, earlierOwnerIds = [] }: FeedbackOptions,
 ): Promise<Conversation> {
   const caveats = new Set(half.caveats);
   let all: StoredFeedback[] = [];
   let setTitle: SetTitle | undefined;
-  for (const contextId of feedbackCandidatesOf(half)) {
+  for (const contextId of feedbackCandidatesOf(half, earlierOwnerIds)) {
     if (all.length > limits.feedbackReadMax) break;
     try {
       const items = (await unlessDenied(readAllFeedback(port, contextId))) ?? [];
@@ -120,11 +133,11 @@ export function withoutReplaced(items: readonly StoredFeedback[]): StoredFeedbac
 /** A shared trace also has feedback on the spans of other conversations. */
 function withoutOthers({ id, spans = [] }: Conversation, items: StoredFeedback[]): StoredFeedback[] {
   const own = conversationSegmentOf(id);
-  const ofOthers = spans.filter(
-    ({ contextId, conversation = own }) => contextId !== id && conversation !== own,
-  );
-  const keys = new Set(ofOthers.map((span) => `${span.contextId} ${span.id}`));
-  return items.filter(
-    ({ contextId, spanId }) => !keys.has(`${feedbackOwnerOf(contextId) ?? contextId} ${spanId}`),
-  );
+  return items.filter(({ contextId, spanId }) => {
+    const trace = feedbackOwnerOf(contextId) ?? contextId;
+    if (spanId === undefined || trace === id) return true;
+    return !spansWithId(spans, spanId).some(
+      (span) => span.contextId === trace && (span.conversation ?? own) !== own,
+    );
+  });
 }

@@ -100,6 +100,18 @@ export class Targets {
     return this.ofResponse(responseId) ?? ofSpan;
   }
 
+  /** As `of`, if the item finds its message by an id or in its own entry. The other turns then have no say. */
+  certainOf(item: StoredFeedback): Target | undefined {
+    const { anchor, messageId, responseId } = item;
+    if (anchor === undefined) return responseId === undefined ? this.of(item) : this.ofResponse(responseId);
+    if (messageId !== undefined)
+      return this.#byMessageId.get(messageId)?.length === 1 ? this.of(item) : undefined;
+    const alike = this.#byEntry
+      .get(keyOf(anchor.context, anchor.sequence))
+      ?.filter((target) => target.anchor.checksum === anchor.checksum);
+    return alike?.length === 1 ? alike[0] : undefined;
+  }
+
   /** An answer gets further steps, and moves from its stream to an entry of its own. The anchor only tells its versions apart. */
   #ofNamed(anchor: Anchor, messageId: string): Target | undefined {
     const versions = this.#byMessageId.get(messageId) ?? [];

@@ -37,6 +37,8 @@ export interface Conversation {
   readonly subagents?: History["subagents"];
   readonly relayedCalls?: History["relayedCalls"];
   readonly toolDurations?: History["toolDurations"];
+  readonly isLinear?: History["isLinear"];
+  readonly lessons?: History["lessons"];
   readonly caveats: readonly Caveat[];
   /** The last sequence that was added. */
   readonly size: bigint;
@@ -178,6 +180,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       subagents: history.subagents,
       relayedCalls: history.relayedCalls,
       toolDurations: history.toolDurations,
+      ...(history.isLinear === true && { isLinear: true, lessons: history.lessons }),
       caveats: distinctCaveats([...caveats, ...this.#caveats]),
       size: this.#latest,
       updatedAtNs: this.#updatedAtNs,

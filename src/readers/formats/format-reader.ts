@@ -28,6 +28,10 @@ export interface History {
   readonly owner?: string | undefined;
   /** True if an entry refers to messages that were not added: they are erased, or stand before the first added entry. */
   readonly lacksBeginning?: boolean;
+  /** As in `Conversation`. */
+  readonly isLinear?: boolean;
+  /** As in `Conversation`. */
+  readonly lessons?: readonly string[] | undefined;
   readonly caveats?: Iterable<Caveat>;
   /** The name that the program or the user has given the conversation. */
   readonly title?: string | undefined;
@@ -46,6 +50,8 @@ export interface History {
 export interface HistoryOptions {
   /** True if entries are withheld, so that a message counts without the entry that would refer to it. */
   readonly isExtract?: boolean | undefined;
+  /** True if the entries begin at a resume point. What they repeat of earlier turns comes first, and need not be complete. */
+  readonly isResumed?: boolean | undefined;
 }
 
 export interface FormatReader {

@@ -18,6 +18,7 @@ import { openAiAgents } from "./openai-agents/reader.ts";
 import { chatGptEntry } from "./plain/chatgpt.ts";
 import { openWebUiEntry } from "./plain/open-webui.ts";
 import { pydanticAi } from "./pydantic-ai/reader.ts";
+import { feedbackEntry } from "./feedback-words.ts";
 import type { FrameworkEntry } from "./words.ts";
 
 export const frameworks = {
@@ -42,6 +43,7 @@ export function frameworkFormatOf(source: string): FrameworkFormat | undefined {
 const wordReaders = [
   langGraphStoreEntry,
   telemetryEntry,
+  feedbackEntry,
   openWebUiEntry,
   chatGptEntry,
   ...Object.values(frameworks).map(({ wordsOf }) => wordsOf),

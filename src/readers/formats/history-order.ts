@@ -5,8 +5,8 @@
  */
 
 import type { Message, StoredMessage } from "../message.ts";
+import { valueKeyOf } from "./values.ts";
 
-const decoder = new TextDecoder();
 const droppedCopies = new WeakMap<StoredMessage, StoredMessage>();
 const contentKeys = new WeakMap<Message, string>();
 
@@ -20,25 +20,25 @@ export function marked(message: StoredMessage, dropped: Message["dropped"]): Sto
   return copy;
 }
 
-/** Is equal for messages with the same role and parts. */
+/** Is equal for messages with the same role and parts, however their values are spelled. A result that is a string is text. */
 export function contentKeyOf(message: Message): string {
-  const key = contentKeys.get(message) ?? newContentKey(message);
+  const key = contentKeys.get(message) ?? newContentKey(message, true);
   contentKeys.set(message, key);
   return key;
 }
 
-/** Lengths keep the values apart, and cost less than escapes. */
-function newContentKey({ role, parts }: Message): string {
+/** One tracer has a result as a string of JSON, and another as its value. Lengths keep the values apart, and cost less than escapes. */
+export function newContentKey({ role, parts }: Message, isResultText = false): string {
   let key = `${role.length} ${role}`;
   for (const part of parts)
     for (const value of Object.values(part) as unknown[]) {
-      const text = textOfValue(value);
+      const text = textOfValue(value, isResultText && part.kind !== "call");
       key += ` ${text.length} ${text}`;
     }
   return key;
 }
 
-function textOfValue(value: unknown): string {
+function textOfValue(value: unknown, isText: boolean): string {
   if (typeof value === "string") return value;
-  return value instanceof Uint8Array ? decoder.decode(value) : JSON.stringify(value ?? null);
+  return value instanceof Uint8Array ? valueKeyOf(value, isText) : JSON.stringify(value ?? null);
 }

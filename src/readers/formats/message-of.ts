@@ -6,6 +6,7 @@
 
 import { digitsOf } from "../../core/exact-json.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
+import { asWritten } from "../../core/written-numbers.ts";
 import { isWorthKeeping, type Message, noticeOf, type Part, type Tokens } from "../message.ts";
 import { notRecorded } from "./otel/turns/wording.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
@@ -44,7 +45,7 @@ export function messageOf(value: unknown): Message | undefined {
   const isItem = itemType.test(type) && ("id" in outer || "call_id" in outer || "callId" in outer);
   if (named === undefined && !isItem) return undefined;
   const role = named === undefined ? "assistant" : (roles.get(named) ?? named);
-  const parts = named === undefined ? partsOf(outer) : partsOfMessage(role, fields);
+  const parts = named === undefined ? partsOf(outer) : partsOfMessage(role, asWritten(fields));
   const said = role === "assistant" ? answerOf(parts, fields, outer) : { parts };
   if (!isWorthKeeping(said)) return undefined;
   return {

@@ -5,6 +5,7 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
+import { asWritten } from "../../core/written-numbers.ts";
 import {
   type Attachment,
   type Data,
@@ -19,7 +20,7 @@ import { isCompaction, resultWithoutBookkeeping, withoutBookkeeping } from "./pr
 
 const textType = /^(?:(?:input_|output_)?text|refusal)$/;
 const reasoningType = /^(?:(?:redacted_)?thinking|reasoning)$/;
-const callType = /^(?:function|tool-call|\w*tool_use|\w+_call)$/;
+const callType = /^(?:function|tool-call|\w*tool_use|toolUse|\w+_call)$/;
 const resultType = /^(?:tool-result|\w*tool_result|\w+_call_(?:output|result))$/;
 const approvalType = /^tool[-_]approval[-_](?:request|response)$/;
 const fileType = /^(?:input_)?(?:image(?:_url)?|file|document|audio|video)$/;
@@ -37,7 +38,7 @@ export function prose(kind: "text" | "reasoning", text: unknown): Part[] {
 export function callOf(block: JsonObject): ToolCall {
   const { name, toolName, type, input, args, action, operation, ...rest } = {
     ...block,
-    ...asObject(block["function"]),
+    ...asObject(block["function"] ?? block["custom"]),
   };
   return {
     kind: "call",
@@ -49,12 +50,13 @@ export function callOf(block: JsonObject): ToolCall {
   };
 }
 
-/** Blocks of text become one text, and files become parts of their own. */
+/** Blocks of text become one text, and files become parts of their own. `written` is the text that `output` is parsed from. */
 export function resultParts(
   callId: string,
   name: string | undefined,
   output: unknown,
   isError: boolean,
+  written: unknown = output,
 ): Part[] {
   const blocks = (Array.isArray(output) ? output : [output]).map(asObject);
   const isText = ({ type, text }: JsonObject): boolean =>
@@ -62,12 +64,13 @@ export function resultParts(
   const files = blocks.filter(({ type }) => fileType.test(firstText(type) ?? "")).map(fileOf);
   const texts = blocks.filter(isText).map(({ text }) => text);
   const isContent = blocks.length > 0 && texts.length + files.filter(hasSource).length === blocks.length;
-  const shown = isContent ? { value: jsonOf(texts.join("\n")) } : shownResultOf(output);
+  const shown = isContent ? { value: jsonOf(texts.join("\n")) } : shownResultOf(output, written);
   return [{ kind: "result", callId, name, ...shown, isError }, ...(isContent ? files : [])];
 }
 
-export function shownResultOf(output: unknown): Pick<Data, "value" | "whole"> {
-  return shownOf(resultWithoutBookkeeping(output), output);
+export function shownResultOf(output: unknown, written: unknown): Pick<Data, "value" | "whole"> {
+  const content = resultWithoutBookkeeping(output);
+  return shownOf(content === output ? written : content, written);
 }
 
 /** Returns a result as that of a call that a person or a rule has refused; any other part as it is. */
@@ -113,9 +116,10 @@ function reasoningParts({ thinking, reasoning, text, summary, content, rawConten
 }
 
 function resultOf(block: JsonObject): Part[] {
-  const output = block["output"] ?? block["result"] ?? block["content"];
+  const { result, content, output: given } = asWritten(block);
+  const output = given ?? result ?? content;
   // The AI SDK wraps an output in an object that names its type.
-  const { type, value, reason } = block["type"] === "tool-result" ? asObject(output) : {};
+  const { type, value, reason } = block["type"] === "tool-result" ? asWritten(asObject(output)) : {};
   const name = firstText(block["name"], block["toolName"]);
   if (type === "execution-denied") return denialParts(callIdOf(block), name, reason);
   const isError =
@@ -143,8 +147,8 @@ export function denialParts(callId: string, name: string | undefined, reason: un
 function invocationParts(type: string, part: JsonObject): Part[] {
   const block: JsonObject = {
     toolName: type.slice("tool-".length),
-    ...part,
-    ...asObject(part["toolInvocation"]),
+    ...asWritten(part),
+    ...asWritten(asObject(part["toolInvocation"])),
   };
   const call = callOf(block);
   return [call, ...outcomeParts(block["state"], block, call.name)];
@@ -152,7 +156,7 @@ function invocationParts(type: string, part: JsonObject): Part[] {
 
 /** The AI SDK has the same names for the states of a call and for the events that lead to them. */
 export function outcomeParts(state: unknown, block: JsonObject, name?: string): Part[] {
-  const { output = block["result"], errorText } = block;
+  const { result, output = result, errorText } = asWritten(block);
   const id = callIdOf(block);
   // A generator's progress.
   if (state === "output-available" && block["preliminary"] === true) return [];
@@ -197,7 +201,7 @@ function geminiParts(block: JsonObject): Part[] | undefined {
   if (isJsonObject(call)) return [callOf(call)];
   const answer = block["function_response"] ?? block["functionResponse"];
   if (isJsonObject(answer)) {
-    const response = asObject(answer["response"]);
+    const response = asWritten(asObject(answer["response"]));
     // ADK puts a result that is no object into the member `result`.
     const output = Object.keys(response).join() === "result" ? response["result"] : response;
     const isError =

@@ -6,6 +6,7 @@
  */
 
 import { asObject, isJsonObject, type JsonObject } from "../../core/json-values.ts";
+import { asWritten } from "../../core/written-numbers.ts";
 
 /** The AI SDK's members for a provider's own fields. */
 const providerMember = /^(?:(?:call|result)P|p)rovider(?:Metadata|Options)$/;
@@ -79,5 +80,5 @@ function contentOf(value: unknown, depth = 0): unknown {
 }
 
 function membersOf(object: JsonObject, isKept: (name: string) => boolean): JsonObject {
-  return Object.fromEntries(Object.entries(object).filter(([name]) => isKept(name)));
+  return Object.fromEntries(Object.entries(asWritten(object)).filter(([name]) => isKept(name)));
 }

@@ -9,6 +9,8 @@ export interface ProviderHints {
   /** The URL or the `host:port` that was called. */
   readonly address?: unknown;
   readonly model?: string | undefined;
+  /** The name of the program that has made the call, which some report as the provider. */
+  readonly caller?: unknown;
 }
 
 /** Frameworks and proxies report their own names. The clients of OpenAI and Anthropic do so for every compatible service. */
@@ -19,6 +21,8 @@ const silentNames = new Set(
 const googleNames = /^(?:gcp|google|gemini|vertex)/;
 const serviceHosts =
   /\b(openrouter|azure(?=\.com)|bedrock|groq|together|fireworks|cerebras|deepinfra|novita|baseten|huggingface|ollama)\b/;
+/** Some senders report the host that they have called as the provider. */
+const addressAsName = /:\d+$|^api\./;
 const localPorts: ReadonlyMap<string | undefined, string> = new Map([
   ["11434", "ollama"],
   ["1234", "lmstudio"],
@@ -35,8 +39,9 @@ const spellings: readonly (readonly [name: RegExp, id: string])[] = [
 const nameLengthMax = 64;
 
 /** Returns undefined if the hints tell no more than the model's name does. */
-export function providerOf({ name, address, model = "" }: ProviderHints): string | undefined {
-  const reported = (typeof address === "string" ? serviceAt(address) : undefined) ?? name;
+export function providerOf({ name, address, model = "", caller }: ProviderHints): string | undefined {
+  const named = typeof name === "string" && addressAsName.test(name) ? serviceAt(name) : name;
+  const reported = (typeof address === "string" ? serviceAt(address) : undefined) ?? named;
   if (typeof reported !== "string") return undefined;
   const text = reported.slice(0, nameLengthMax).toLowerCase().replaceAll('"', "");
   const respelled = spellings.find(([pattern]) => pattern.test(text))?.[1];
@@ -45,7 +50,8 @@ export function providerOf({ name, address, model = "" }: ProviderHints): string
   if (googleNames.test(text)) return model.startsWith("claude") ? "google" : undefined;
   // The AI SDK appends the kind of API, as in `groq.chat`.
   const [id, firstWord = ""] = /([a-z\d]+)[\w-]*/.exec(text) ?? [];
-  return silentNames.has(firstWord) ? undefined : id;
+  const isCaller = reported === caller && !serviceHosts.test(text);
+  return isCaller || silentNames.has(firstWord) ? undefined : id;
 }
 
 function serviceAt(address: string): string | undefined {

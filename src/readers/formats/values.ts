@@ -6,12 +6,15 @@
 
 import { utf8Of } from "../../core/readable-payload.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
+import { mayHaveSpellings } from "../../core/written-numbers.ts";
 import { fieldTimeNs } from "../../core/field-time.ts";
 import { scalarText } from "../../core/json-values.ts";
+import { isString, type Json } from "../../core/json-view.ts";
 import { lastResult } from "../../core/last-result.ts";
-import { parsed } from "../../core/payload.ts";
+import { parsed, parsedAsWritten } from "../../core/payload.ts";
 
 const valuesMax = 1_000_000;
+const decoder = new TextDecoder();
 const utcTime = /^(\d{4}-\d\d-\d\dT(?:[01]\d|2[0-3])):([0-5]\d):([0-5]\d(?:\.\d{1,9})?)(?:Z|\+00:00)$/;
 
 const hourNsOf = lastResult((hour: string): bigint | undefined => {
@@ -23,7 +26,27 @@ const hourNsOf = lastResult((hour: string): bigint | undefined => {
 
 /** Returns undefined for bytes that are no JSON, or are past a limit. */
 export function parseJson(bytes: Uint8Array): unknown {
-  return parsed(utf8Of(bytes) ?? "", undefined, valuesMax);
+  return parsedAsWritten(utf8Of(bytes) ?? "", valuesMax);
+}
+
+/** Returns the value of a tool's arguments or result without its spelling, also if a string has its JSON. */
+export function valueIn(json: Json): unknown {
+  const value = parsed(utf8Of(json) ?? "", undefined, valuesMax);
+  return (mayBeJson(value) ? parsed(value, undefined, valuesMax) : undefined) ?? value;
+}
+
+export function mayBeJson(value: unknown): value is string {
+  return typeof value === "string" && /^\s*["[{]/.test(value);
+}
+
+/** Is equal for all spellings of one value. With `isText`, a string is only equal to itself, even if it has JSON. */
+export function valueKeyOf(json: Json, isText = false): string {
+  // An abridged value has the digest of its key after a zero byte.
+  const text = decoder.decode(json.subarray(json.indexOf(0) + 1));
+  const isSpelled = isString(json)
+    ? !isText && /^"(?: |\\[nrt])*(?:\\"|[[{])/.test(text)
+    : mayHaveSpellings(text);
+  return (isSpelled && JSON.stringify(valueIn(json))) || text;
 }
 
 /** Takes an ISO time, which is UTC without an offset, or a number since 1970. */

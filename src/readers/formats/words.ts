@@ -21,6 +21,8 @@ export interface Content {
   readonly messageId: string;
   /** True if no other entry repeats the value. */
   readonly isUnique?: boolean;
+  /** True for the instructions of a model, where the value itself does not tell. */
+  readonly isInstruction?: boolean;
 }
 
 export interface FrameworkEntry {
@@ -53,8 +55,15 @@ export type WordsOf = (entry: Entry, json: unknown) => FrameworkEntry | undefine
 const decoder = new TextDecoder();
 
 /** Returns a content for each message, with all that `show` prints of it. It is for an entry with `isVerbatim`. */
-export function contentsOf(messages: readonly Pick<Message, "parts">[], messageId: string): Content[] {
-  return messages.map(({ parts }) => ({ value: parts.map(searchedValueOf), messageId }));
+export function contentsOf(
+  messages: readonly (Pick<Message, "parts"> & { readonly role?: string })[],
+  messageId: string,
+): Content[] {
+  return messages.map(({ role, parts }) => ({
+    value: parts.map(searchedValueOf),
+    messageId,
+    isInstruction: role === "system",
+  }));
 }
 
 function searchedValueOf(part: Part): unknown {

@@ -9,7 +9,17 @@ import { changed } from "../twins/counted-usage.ts";
 import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
 import type { Addition, Overlap } from "./overlap.ts";
-import { agreeingCounts, type AmbiguityTest, areStrangers, type CallPair, callPairsOf } from "./same-call.ts";
+import {
+  agreeingCounts,
+  type AmbiguityTest,
+  areStrangers,
+  attemptsBefore,
+  type CallPair,
+  callPairsOf,
+  type CallRecord,
+  failuresBefore,
+  hasAttempt,
+} from "./same-call.ts";
 import type { Telling } from "./telling.ts";
 
 interface Findings {
@@ -54,12 +64,15 @@ export function overlapOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTe
 export function bestOverlaps(overlaps: readonly Overlap[]): Overlap[] | undefined {
   const counts = new Map<string, number>();
   const kept = overlaps.toSorted(byWorth).filter(({ copies, additions, isSameCall }) => {
-    const places = [...copies.map(String), ...additions.map(({ position }) => `+${position}`)];
+    const places = [
+      ...copies.map(String),
+      ...additions.map(({ position, isAttempt }) => `${isAttempt ? "<" : "+"}${position}`),
+    ];
     // Only the nearest history tells the result of this very call.
     const isFull = (place: string): boolean =>
       (counts.get(place) ?? 0) >= (isSameCall || !place.startsWith("+") ? overlapsPerStepMax : 1);
     if (places.every(isFull)) return false;
-    for (const place of places) counts.set(place, (counts.get(place) ?? 0) + 1);
+    for (const place of new Set(places)) counts.set(place, (counts.get(place) ?? 0) + 1);
     return true;
   });
   return kept.length === 0 ? undefined : kept;
@@ -81,17 +94,29 @@ function addCall(found: Findings, own: Telling, other: Telling, pair: CallPair):
   if (pair.isOwnRicher) {
     const facts = factsOfCall(step, copy, own.side !== "stored" && own.service !== other.service);
     if (facts !== undefined) addFacts(found, position, facts);
+    addAttempts(found, [own, pair.own], [other, pair.other]);
     return addResults(found, tools);
   }
   found.contexts.add(copy.contextId);
   found.copies.push(position, ...tools.map(([[at]]) => at));
-  let start = position;
+  found.copies.push(...attemptsBefore([own, pair.own], [other, pair.other]));
   // Failed attempts may lie between a question and its answer.
-  while (steps[start - 1]?.kind === "model" && steps[start - 1]?.status === "error") start -= 1;
+  let [start = position] = failuresBefore(steps, position);
   while (start > 0 && steps[start - 1]?.kind !== "model") start -= 1;
   for (const [nth, { kind, durationMs }] of steps.slice(start, position).entries())
     if (kind === "user" || (kind === "tool" && start === 0 && durationMs === undefined))
       found.copies.push(start + nth);
+}
+
+/** Each attempt of a gateway is a call, which counts in the conversation of its client. */
+function addAttempts({ additions, contexts }: Findings, outer: CallRecord, inner: CallRecord): void {
+  for (const at of attemptsBefore(inner, outer)) {
+    const copy = inner[0].row.steps[at];
+    if (copy === undefined || hasAttempt(outer, copy) || additions.some((each) => each.copy === copy))
+      continue;
+    additions.push({ position: outer[1].position, copy, isAttempt: true });
+    contexts.add(copy.contextId);
+  }
 }
 
 /** A gateway's bill and tokens win over those that its client has estimated. */

@@ -7,6 +7,7 @@
 import type { Conversation } from "../conversation.ts";
 import { hashOfData } from "../formats/otel/plain-data.ts";
 import { isStandIn, textOf, wordsOf } from "../formats/otel/turns/wording.ts";
+import { valueKeyOf } from "../formats/values.ts";
 import type { Message } from "../message.ts";
 import type { Step } from "../steps.ts";
 import { endsOf } from "../text-ends.ts";
@@ -29,7 +30,6 @@ export interface RepeatedAnswer {
 const repeatedMax = 3;
 /** A shorter answer is compared together with its question. */
 const distinctiveLengthMin = 40;
-const decoder = new TextDecoder();
 
 export function historyMarksOf(
   { source, messages }: Conversation,
@@ -61,9 +61,7 @@ function markAt(messages: readonly Message[], at: number): number | undefined {
   if (answer === undefined) return undefined;
   const call = answer.parts.findLast((part) => part.kind === "call");
   if (call !== undefined && looksRandom(call.id)) return hashOfData([call.id, call.name]) >>> 0;
-  // A history may have the arguments as a string of JSON, and the answer as an object.
-  const given = decoder.decode(call?.arguments).replaceAll(/[\s"\\]+/g, "");
-  const words = endsOf(call === undefined ? wordsOf(answer) : call.name + given);
+  const words = endsOf(call === undefined ? wordsOf(answer) : call.name + valueKeyOf(call.arguments));
   if (words === "" || isStandIn(textOf(answer))) return undefined;
   if (call === undefined && words.length >= distinctiveLengthMin) return hashOfData(words) >>> 0;
   const question = messages.findLast(({ role }, nth) => nth < at && role === "user");

@@ -34,6 +34,8 @@ export interface Addition {
   readonly position: number;
   /** The copy, without the cost and tokens that the step keeps. */
   readonly copy: StepRow;
+  /** Set if `copy` is a failed attempt within that call, which counts as a further step before it. */
+  readonly isAttempt?: boolean;
 }
 
 /** The part of the ledger that a question is about. An event that counts outside it counts at its copy within. */
@@ -48,11 +50,18 @@ export interface CountedSteps {
   readonly copies: ReadonlySet<StepRow>;
   /** For each step with additions: the same step with them. */
   readonly completed: ReadonlyMap<StepRow, StepRow>;
+  /** For each call, the failed attempts within it that only another conversation has recorded. */
+  readonly attempts: ReadonlyMap<StepRow, readonly StepRow[]>;
 }
 
 type OverlappingRow = Pick<Row, "steps" | "twins" | "overlaps">;
 
 export const wholeLedger: OverlapScope = { includes: () => true, isByUser: false };
+
+/** Adds the halves of a chat that is selected whole. */
+export function withChat(scope: OverlapScope, halfIds: readonly string[]): OverlapScope {
+  return { ...scope, includes: (id) => halfIds.includes(id) || scope.includes(id) };
+}
 
 /** Tells if all steps of a conversation count in others. It is then no conversation of its own. */
 export function isDuplicate(row: OverlappingRow, scope: OverlapScope): boolean {
@@ -71,6 +80,7 @@ export function countedStepsOf(
 ): CountedSteps {
   const copies = new Set<StepRow>();
   const completed = new Map(base);
+  const attempts = new Map<StepRow, StepRow[]>();
   for (const overlap of overlaps) {
     // The pairing of a chat's halves has chosen among their questions.
     const keepsQuestions = twins.includes(overlap.id);
@@ -78,12 +88,24 @@ export function countedStepsOf(
       const step = steps[position];
       if (step !== undefined && !(keepsQuestions && step.kind === "user")) copies.add(step);
     }
-    for (const { position, copy } of overlap.isSameService || isIn(overlap, scope) ? overlap.additions : []) {
+    const told = new Map<StepRow, StepRow[]>();
+    const additions = overlap.isSameService || isIn(overlap, scope) ? overlap.additions : [];
+    for (const { position, copy, isAttempt } of additions) {
       const step = steps[position];
-      if (step !== undefined) completed.set(step, withAddition(completed.get(step) ?? step, copy));
+      if (step === undefined) continue;
+      const { user, agent, labels } = step;
+      if (isAttempt === true) told.getOrInsert(step, []).push(changed(copy, { user, agent, labels }));
+      else completed.set(step, withAddition(completed.get(step) ?? step, copy));
     }
+    // Two other conversations may have the same attempts.
+    for (const [step, failed] of told) attempts.getOrInsert(step, failed);
   }
-  return { copies, completed };
+  for (const step of copies) attempts.delete(step);
+  return { copies, completed, attempts };
+}
+
+export function withAttempts(steps: readonly StepRow[], attempts: CountedSteps["attempts"]): StepRow[] {
+  return steps.flatMap((step) => [...(attempts.get(step) ?? []), step]);
 }
 
 function countsInOther(overlap: Overlap, scope: OverlapScope): boolean {

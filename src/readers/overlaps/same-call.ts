@@ -8,7 +8,15 @@
 import type { StepRow } from "../rows/step-rows.ts";
 import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
-import { apartMsMax, roundingMs, type Telling, type ToldCall, usageNameOf } from "./telling.ts";
+import {
+  apartMsMax,
+  hasResponse,
+  isUnfinished,
+  roundingMs,
+  type Telling,
+  type ToldCall,
+  usageNameOf,
+} from "./telling.ts";
 
 export interface CallPair {
   readonly own: ToldCall;
@@ -19,7 +27,7 @@ export interface CallPair {
 
 export type CallRecord = readonly [Telling, ToldCall];
 
-/** Tells if an outer call has further inner calls, so that nothing says which of them is its own. */
+/** Tells if an outer call has further inner calls, and this one is not its own. */
 export type AmbiguityTest = (outer: CallRecord, inner: CallRecord) => boolean;
 
 /** Each call is in at most one pair, except a failure around several failed attempts. */
@@ -51,9 +59,26 @@ export function fittingCallsOf([own, call]: CallRecord, other: Telling): ToldCal
   return alike.filter((copy) => copy.layer !== call.layer && isSameCall(own, call, other, copy));
 }
 
-/** An SDK tries again after a failure, so an outer call may have many inner calls that got no response. */
-export function hasResponse({ id, step }: ToldCall): boolean {
-  return id !== undefined || step.status !== "error";
+/** Returns the positions of the failed attempts that one trace has before a call, within the time of that call's other record. */
+export function attemptsBefore([{ row }, { step, position }]: CallRecord, outer: CallRecord): number[] {
+  return failuresBefore(row.steps, position).filter((at) => {
+    const attempt = row.steps[at] ?? step;
+    return (
+      attempt.contextId === step.contextId && (isWithin(attempt, outer[1].step) || hasAttempt(outer, attempt))
+    );
+  });
+}
+
+/** A gateway may copy its spans into its client's trace. */
+export function hasAttempt([{ row }, { position }]: CallRecord, { timeMs }: StepRow): boolean {
+  return failuresBefore(row.steps, position).some((at) => row.steps[at]?.timeMs === timeMs);
+}
+
+/** Returns the positions of the failed calls just before a step, in order. */
+export function failuresBefore(steps: readonly StepRow[], position: number): number[] {
+  let start = position;
+  while (steps[start - 1]?.kind === "model" && steps[start - 1]?.status === "error") start -= 1;
+  return Array.from({ length: position - start }, (_, nth) => start + nth);
 }
 
 /** Tells if two inner calls cannot both belong to one outer call. */
@@ -75,12 +100,15 @@ function mayShareCalls(one: Telling, other: Telling): boolean {
 function isSameCall(one: Telling, call: ToldCall, other: Telling, copy: ToldCall): boolean {
   const [a, b] = [call.step, copy.step];
   // While a trace is joining its conversation, both have a row.
-  if (a.contextId === b.contextId || haveOtherIds(a, b)) return false;
+  if (a.contextId === b.contextId) return false;
+  const hasOtherId = haveOtherIds(a, b);
+  // Each gateway gives a failed request an id of its own.
+  if (hasOtherId && (one.service === other.service || hasResponse(call) || hasResponse(copy))) return false;
   const records: [CallRecord, CallRecord] = [
     [one, call],
     [other, copy],
   ];
-  if (call.id === undefined || copy.id === undefined)
+  if (call.id === undefined || copy.id === undefined || hasOtherId)
     return call.layer !== copy.layer && isLayerOf(...(call.layer === "inner" ? records : reversed(records)));
   const isStored = one.side === "stored" || other.side === "stored";
   if (isStored ? Math.abs(a.timeMs - b.timeMs) > apartMsMax : !runTogether(a, b)) return false;
@@ -94,16 +122,18 @@ function reversed<Item>([one, other]: readonly [Item, Item]): [Item, Item] {
   return [other, one];
 }
 
-/** Takes two calls with equal tokens, or two failures, of which one has no id. */
+/** Takes two calls with equal tokens, or two failures, that no id joins. */
 function isLayerOf(inner: CallRecord, outer: CallRecord): boolean {
-  const [[within, { step, needsOtherService }], [around, { step: outerStep }]] = [inner, outer];
+  const [[within, { step, needsOtherService }], [around, outerCall]] = [inner, outer];
+  const [outerStep, isBetweenGateways] = [outerCall.step, outerCall.needsOtherService === true];
   if (!isWithin(step, outerStep) || differ(inner, outer)) return false;
-  if (step.status !== "error" || within.service === around.service)
-    return needsOtherService !== true && haveSameModel(step, outerStep);
+  if (!isUnfinished(step) || within.service === around.service)
+    return needsOtherService !== true && !isBetweenGateways && haveSameModel(step, outerStep);
   // In an outage, the chats of two applications fail side by side.
-  const [question] = textsOf(inner);
+  const question = questionOf(inner);
   const isOfOneUser = within.row.users.some((user) => around.row.users.includes(user));
-  return within.side === "lone" || isOfOneUser || (Boolean(question) && question === textsOf(outer)[0]);
+  const isOfOneQuestion = Boolean(question) && question === questionOf(outer);
+  return (within.side === "lone" && !isBetweenGateways) || isOfOneUser || isOfOneQuestion;
 }
 
 function differ(one: CallRecord, other: CallRecord): boolean {
@@ -125,6 +155,12 @@ function haveOtherTexts(one: CallRecord, other: CallRecord): boolean {
 function textsOf([{ row }, { step, position }]: CallRecord): (number | undefined)[] {
   const before = row.steps[position - 1];
   return [before?.kind === "user" ? before.marks[markAt.text] : undefined, step.marks[markAt.text]];
+}
+
+/** Returns the mark of the question, which all attempts after it share. */
+function questionOf([telling, call]: CallRecord): number | undefined {
+  const [position = call.position] = failuresBefore(telling.row.steps, call.position);
+  return textsOf([telling, { ...call, position }])[0];
 }
 
 function runTogether(a: StepRow, b: StepRow): boolean {

@@ -9,6 +9,7 @@ import { serviceOf } from "../agents.ts";
 import { isCodingAgent } from "../formats/coding-agents.ts";
 import type { Row } from "../rows/row.ts";
 import type { StepRow } from "../rows/step-rows.ts";
+import { isStoppedCall } from "../stops.ts";
 import { prefixWordsOf } from "../twins/prefixes.ts";
 import { isDistinctive, markAt } from "../twins/step-marks.ts";
 
@@ -68,9 +69,12 @@ export function tellingOf(row: Row): Telling | undefined {
     const call = { step, position, id: callId, layer: layerOf(step, callId, side, hasText) };
     if (callId !== undefined) calls.getOrInsert(idNameOf(callId), []).push(call);
     if (call.layer !== undefined) calls.getOrInsert(usageNameOf(step), []).push(call);
-    // A gateway records a failure as fully as its client does.
-    if (call.layer === "outer" && step.status === "error")
-      calls.get(usageNameOf(step))?.push({ ...call, layer: "inner", needsOtherService: true });
+    // A gateway records a failure as fully as its client does, and may itself be the client of another.
+    if (!isUnfinished(step) || call.layer === undefined) continue;
+    if (call.layer === "outer" || (hasText && !hasResponse(call))) {
+      const layer = call.layer === "outer" ? "inner" : "outer";
+      calls.get(usageNameOf(step))?.push({ ...call, layer, needsOtherService: true });
+    }
   }
   return {
     row,
@@ -156,21 +160,31 @@ export function layerKeysOf(tenant: string, { step, layer }: ToldCall, use: "hel
 }
 
 function layerOf(
-  { tokens, status, durationMs }: StepRow,
+  step: StepRow,
   id: number | undefined,
   side: Telling["side"],
   hasText: boolean,
 ): ToldCall["layer"] {
-  const isComparable = (tokens?.input ?? 0) > 0 || status === "error";
-  if (side === "stored" || durationMs === undefined || !isComparable) return undefined;
+  const isComparable = (step.tokens?.input ?? 0) > 0 || isUnfinished(step);
+  if (side === "stored" || step.durationMs === undefined || !isComparable) return undefined;
   if (side === "lone" && (id !== undefined || !hasText)) return "inner";
-  return id === undefined ? "outer" : undefined;
+  return id === undefined || !hasResponse({ id, step }) ? "outer" : undefined;
+}
+
+/** An SDK tries again after a failure, so an outer call may have many inner calls that got no response. Their id may be the request's. */
+export function hasResponse({ id, step }: Pick<ToldCall, "id" | "step">): boolean {
+  return !isUnfinished(step) || (id !== undefined && step.tokens !== undefined);
 }
 
 function idNameOf(id: number): string {
   return idPrefix + id;
 }
 
-export function usageNameOf({ tokens, status }: StepRow): string {
-  return status === "error" ? "failed" : `tokens ${tokens?.input} ${tokens?.output}`;
+export function usageNameOf(step: StepRow): string {
+  return isUnfinished(step) ? "failed" : `tokens ${step.tokens?.input} ${step.tokens?.output}`;
+}
+
+/** A call that its client has stopped is a failure to the gateway. */
+export function isUnfinished(step: StepRow): boolean {
+  return step.status === "error" || isStoppedCall(step);
 }

@@ -89,7 +89,11 @@ export function reportedCostOf({ cost, isCostInTotal }: PricedStep): number | un
 }
 
 /** Tells if a step is expected to have a price. */
-export function isCall({ kind, tokens, cost }: PricedStep): boolean {
+export function isCall({
+  kind,
+  tokens,
+  cost,
+}: Pick<PricedStep, "kind"> & Partial<Pick<PricedStep, "tokens" | "cost">>): boolean {
   return kind === "model" || tokens !== undefined || cost !== undefined;
 }
 

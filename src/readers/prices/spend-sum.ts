@@ -19,6 +19,7 @@ export class SpendSum {
   #estimatedCalls = 0;
   #unpricedCalls = 0;
   #stoppedCalls = 0;
+  #tokenlessCalls = 0;
   #callsInTotals = 0;
   /** Of the newest list that an estimate comes from. */
   #listDate = "";
@@ -63,6 +64,7 @@ export class SpendSum {
     this.#estimatedCalls += other.#estimatedCalls;
     this.#unpricedCalls += other.#unpricedCalls;
     this.#stoppedCalls += other.#stoppedCalls;
+    this.#tokenlessCalls += other.#tokenlessCalls;
     this.#callsInTotals += other.#callsInTotals;
     this.#neededKinds |= other.#neededKinds;
     if (other.#neededTiers !== undefined)
@@ -80,6 +82,7 @@ export class SpendSum {
     this.#estimatedCalls = 0;
     this.#unpricedCalls = 0;
     this.#stoppedCalls = 0;
+    this.#tokenlessCalls = 0;
     this.#callsInTotals = 0;
     this.#listDate = "";
     this.#neededKinds = 0;
@@ -96,6 +99,7 @@ export class SpendSum {
       estimatedCalls: this.#estimatedCalls,
       unpricedCalls: this.#unpricedCalls,
       stoppedCalls: this.#stoppedCalls,
+      ...(this.#tokenlessCalls > 0 && { tokenlessCalls: this.#tokenlessCalls }),
       listDate: this.#listDate,
       missingRates: this.#missing?.names ?? [],
     });
@@ -111,6 +115,7 @@ export class SpendSum {
     if (tariff === undefined || tokens === undefined || cost === undefined) {
       this.#unpricedCalls += 1;
       if (isStoppedCall(step)) this.#stoppedCalls += 1;
+      else if (tokens === undefined || tokens.input + tokens.output === 0) this.#tokenlessCalls += 1;
       return;
     }
     this.#addCosts(0, cost);

@@ -43,6 +43,8 @@ export interface Row extends Relatives {
   readonly users: readonly string[];
   /** The main context is the first. */
   readonly members: readonly string[];
+  /** Set on a stored row with further members, none of which can be a conversation of its own. */
+  readonly ownsMembers?: true | undefined;
   /** The other contexts that the reader has looked at, whether they exist or not. */
   readonly probed: readonly string[];
   /** The prefixes whose contexts the reader has listed. */
@@ -52,6 +54,8 @@ export interface Row extends Relatives {
   readonly steps: readonly StepRow[];
   /** The agents and applications that its spans name, and its id does not. */
   readonly agents?: readonly string[] | undefined;
+  /** The services that have sent its calls, apart from that of its id. */
+  readonly senders?: readonly string[] | undefined;
   readonly history?: HistoryMarks | undefined;
   /** Missing if there are none, and in a row that was just read. */
   readonly overlaps?: readonly Overlap[] | undefined;
@@ -82,6 +86,8 @@ export interface Line {
   readonly byUser?: readonly UserExcerpts[];
   /** When its title was last set or taken back. */
   readonly titleSetAtNs?: bigint;
+  /** If an answer is due: until when it counts as running. */
+  readonly runsUntilMs?: number;
 }
 
 export const excerptFields = ["firstQuestion", "lastAnswer", "lastError", "waitsFor"] as const;

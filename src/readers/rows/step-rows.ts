@@ -10,7 +10,6 @@ import { isThreadOrigin } from "../formats/coding-agents.ts";
 import type { Conversation } from "../conversation.ts";
 import { copyOfData } from "../formats/otel/plain-data.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
-import type { KeptConversations } from "../kept-conversations.ts";
 import { type Step, stepsOf } from "../steps.ts";
 import { marksOf, type StepMarks } from "../twins/step-marks.ts";
 import type { Tokens } from "../message.ts";
@@ -70,7 +69,7 @@ const originBits = new DataView(new ArrayBuffer(8));
 
 export async function conversationSteps(
   conversation: Conversation,
-  owners: Pick<KeptConversations<unknown>, "ownerOf">,
+  owners: { ownerOf(contextId: string): Promise<string | undefined> },
   pause: () => Promise<void> | undefined,
   steps: readonly Step[] = stepsOf(conversation),
 ): Promise<ConversationSteps> {

@@ -9,12 +9,14 @@ import { joinBytes } from "../../core/join-bytes.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { GetResult } from "../../record/ledger/reader.ts";
 import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import type { Ping } from "./pulse.ts";
 
 /** The parts of a `ReadingCall` that are no functions. */
 export interface CallTerms {
   readonly holder: Holder | undefined;
   readonly isAlwaysSmall: boolean;
   readonly keepsReaders: boolean;
+  readonly fetchesTogether: boolean;
   readonly acceptsUnanswered: boolean;
 }
 
@@ -44,6 +46,7 @@ export interface StartMessage {
 
 export type ToThread =
   | StartMessage
+  | Ping
   | { readonly kind: "next" | "cancel"; readonly task: number }
   | { readonly kind: "reply"; readonly task: number; readonly request: number; readonly value: unknown }
   | { readonly kind: "refusal"; readonly task: number; readonly request: number; readonly error: PackedError }

@@ -15,6 +15,8 @@ export type TaskHost<Host> = { readonly [Name in keyof Host]: (...args: never[])
  */
 export interface ReadingTask<Input, Output, Host = void> {
   readonly name: string;
+  /** True if it never runs in a background thread, where it would keep a second state of the chat. */
+  readonly keepsState?: boolean;
   run(call: ReadingCall, input: Input, host: Host): Output;
 }
 
@@ -28,9 +30,14 @@ export function runTask<Input, Result, Host extends TaskHost<Host> | void>(
   input: NoInfer<Input>,
   host?: NoInfer<Host>,
 ): Promise<Result> {
-  const thread = call.threads?.of(chatId);
-  if (thread?.takesTasks !== true) return task.run(call, input, host as Host);
-  return thread.run({ name: task.name, call, input, host: host ?? {} }) as Promise<Result>;
+  const order = { name: task.name, call, input, host: host ?? {} };
+  const runAsQuestion = (): Promise<unknown> => {
+    const thread = call.threads?.of(chatId);
+    return thread?.takesTasks === true ? thread.run(order) : task.run(call, input, host as Host);
+  };
+  const isBackground = call.isBackground === true && task.keepsState !== true;
+  const background = isBackground ? call.threads?.backgroundOf(chatId) : undefined;
+  return (background?.run(order, runAsQuestion) ?? runAsQuestion()) as Promise<Result>;
 }
 
 /** Like {@link runTask}. The task makes each item only when the caller asks for it. */

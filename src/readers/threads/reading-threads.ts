@@ -5,133 +5,60 @@
  */
 
 import type { Log } from "../../core/log.ts";
-import { refused } from "../../core/reasons.ts";
-import { onWorkerEnd } from "../../system/worker-end.ts";
+import { createSystemClock } from "../../system/system-clock.ts";
 import { chatNameOf } from "../twins/chat-name.ts";
-import type { FromThread, ToThread } from "./messages.ts";
-import { Outbox } from "./outbox.ts";
-import { RemoteTask, type TaskOrder } from "./remote-task.ts";
-
-/** The console's types reach this module, and have the Worker of browsers. */
-type ThreadWorker = Worker & { ref(): void; unref(): void };
-
-/** After a Worker has failed to start, the callers read on their own thread for so long. */
-const failedStartRestMs = 60_000;
+import { type BackgroundThread, BackgroundThreads } from "./background-threads.ts";
+import { ReadingThread, type ThreadWorker } from "./reading-thread.ts";
 
 export class ReadingThreads {
+  /** Those that answer questions. */
   readonly all: readonly ReadingThread[];
+  readonly #background: BackgroundThreads;
+  readonly #withBackground: readonly ReadingThread[];
 
   /** `count` is at least 1. */
-  constructor(count: number, startWorker: () => ThreadWorker, log: Pick<Log, "warn">) {
-    this.all = Array.from({ length: count }, () => new ReadingThread(startWorker, log));
+  constructor(
+    count: number,
+    startWorker: () => ThreadWorker,
+    log: Pick<Log, "warn">,
+    backgroundCount: number = 0,
+  ) {
+    const threads = Array.from(
+      { length: count + backgroundCount },
+      () => new ReadingThread(startWorker, log),
+    );
+    this.all = threads.slice(0, count);
+    this.#background = new BackgroundThreads(threads.slice(count), createSystemClock());
+    this.#withBackground = threads;
   }
 
   /** Takes a main context. Both halves of a chat have the same thread. */
   of(chatId: string): ReadingThread {
-    return this.all[Bun.hash.xxHash32(chatNameOf(chatId)) % this.all.length] as ReadingThread;
+    return this.all[hashOf(chatId) % this.all.length] as ReadingThread;
+  }
+
+  /** Like `of`. Returns undefined if there are no background threads. */
+  backgroundOf(chatId: string): BackgroundThread | undefined {
+    const { all } = this.#background;
+    return all.length === 0 ? undefined : all[hashOf(chatId) % all.length];
+  }
+
+  /** As `BackgroundThreads.awaited`. */
+  awaited<Result>(work: Promise<Result>): Promise<Result> {
+    return this.#background.all.length === 0 ? work : this.#background.awaited(work);
   }
 
   /** As `KeptReaders.forget`, and without ids as `clear`. It takes effect before any later task. */
   forget(contextIds: readonly string[] | undefined): void {
-    for (const thread of this.all) thread.forget(contextIds);
+    for (const thread of this.#withBackground) thread.forget(contextIds);
   }
 
   /** Ends the Workers, and fails their tasks. */
   async stop(): Promise<void> {
-    await Promise.all(this.all.map((thread) => thread.stop()));
+    await Promise.all(this.#withBackground.map((thread) => thread.stop()));
   }
 }
 
-interface Running {
-  readonly worker: ThreadWorker;
-  readonly outbox: Outbox<ToThread>;
-  readonly gone: Promise<void>;
-}
-
-/** Its Worker starts with the first task, and again after a crash or a stop. It keeps the process alive only while it has tasks. */
-export class ReadingThread {
-  readonly #startWorker: () => ThreadWorker;
-  readonly #log: Pick<Log, "warn">;
-  readonly #tasks = new Map<number, RemoteTask>();
-  #running: Running | undefined;
-  #lastId = 0;
-  #restsUntilMs = -Infinity;
-
-  constructor(startWorker: () => ThreadWorker, log: Pick<Log, "warn">) {
-    this.#startWorker = startWorker;
-    this.#log = log;
-  }
-
-  get isStarted(): boolean {
-    return this.#running !== undefined;
-  }
-
-  get takesTasks(): boolean {
-    return performance.now() >= this.#restsUntilMs;
-  }
-
-  async run(order: TaskOrder): Promise<unknown> {
-    using task = this.#open(order);
-    return (await task.next()).value;
-  }
-
-  async *stream(order: TaskOrder): AsyncGenerator<unknown, void> {
-    using task = this.#open(order);
-    for (let step = await task.next(); step.done !== true; step = await task.next()) yield step.value;
-  }
-
-  forget(contextIds: readonly string[] | undefined): void {
-    this.#running?.outbox.send({ kind: "forget", contextIds });
-  }
-
-  async stop(): Promise<void> {
-    const gone = this.#running?.gone;
-    this.#end();
-    await gone;
-  }
-
-  #open(order: TaskOrder): RemoteTask {
-    order.call.signal?.throwIfAborted();
-    const { worker, outbox } = (this.#running ??= this.#start());
-    const id = ++this.#lastId;
-    const task = new RemoteTask(id, order, outbox, () => {
-      this.#tasks.delete(id);
-      if (this.#tasks.size === 0) worker.unref();
-    });
-    this.#tasks.set(id, task);
-    worker.ref();
-    return task;
-  }
-
-  #start(): Running {
-    const worker = this.#startWorker();
-    const isCurrent = (): boolean => this.#running?.worker === worker;
-    let hasAnswered = false;
-    worker.addEventListener("message", ({ data }: MessageEvent<FromThread[]>) => {
-      hasAnswered = true;
-      for (const message of data) this.#tasks.get(message.task)?.receive(message);
-    });
-    const gone = onWorkerEnd(worker, (reason) => {
-      if (!isCurrent()) return;
-      this.#log.warn(`a thread that reads conversations has ended: ${reason}`);
-      if (!hasAnswered) this.#restsUntilMs = performance.now() + failedStartRestMs;
-      this.#end();
-    });
-    const outbox = new Outbox<ToThread>(
-      (messages, transfer) => isCurrent() && worker.postMessage(messages, transfer),
-      (message, error) => "task" in message && this.#tasks.get(message.task)?.fail(error),
-    );
-    return { worker, outbox, gone };
-  }
-
-  #end(): void {
-    const reason = refused("SCAN_INCOMPLETE", "the thread that read the conversation has ended", {
-      remedy: "ask again",
-    });
-    const worker = this.#running?.worker;
-    this.#running = undefined;
-    for (const task of this.#tasks.values()) task.fail(reason);
-    worker?.ref();
-    worker?.terminate();
-  }
+function hashOf(chatId: string): number {
+  return Bun.hash.xxHash32(chatNameOf(chatId));
 }

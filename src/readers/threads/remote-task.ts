@@ -38,6 +38,7 @@ export class RemoteTask implements Disposable {
   readonly #abort = (): void => this.fail(this.#order.call.signal?.reason);
   #step: PromiseWithResolvers<IteratorResult<unknown, unknown>> | undefined;
   #failure: { readonly reason: unknown } | undefined;
+  #paused: Promise<void> | undefined;
   #isRunning = false;
   #hasEnded = false;
   #heldBytes = 0;
@@ -96,6 +97,7 @@ export class RemoteTask implements Disposable {
       holder: plainHolder(call.holder),
       isAlwaysSmall: call.isAlwaysSmall === true,
       keepsReaders: call.readers !== undefined,
+      fetchesTogether: call.fetchesTogether === true,
       acceptsUnanswered: call.onUnanswered !== undefined,
     };
     return { kind: "start", task: this.#id, name, input, terms };
@@ -114,7 +116,7 @@ export class RemoteTask implements Disposable {
     const { task, request } = message;
     try {
       this.#count(message);
-      await this.#order.call.pause();
+      await this.#pause();
       if (this.#hasEnded) return;
       const value = await this.#answerTo(message);
       const moved = message.kind === "get" ? (value as PackedPage).bytes : undefined;
@@ -122,6 +124,13 @@ export class RemoteTask implements Disposable {
     } catch (error) {
       this.#outbox.send({ kind: "refusal", task, request, error: packError(error) });
     }
+  }
+
+  /** Reads that can share their statements go on in the same turn of the event loop. */
+  #pause(): Promise<void> | undefined {
+    const { call } = this.#order;
+    if (call.fetchesTogether !== true) return call.pause();
+    return (this.#paused ??= call.pause()?.finally(() => (this.#paused = undefined)));
   }
 
   async #answerTo(request: TaskRequest): Promise<unknown> {

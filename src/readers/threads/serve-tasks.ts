@@ -3,6 +3,7 @@ import { gauge } from "../../core/memory-gauge.ts";
 import { KeptReaders } from "../kept-readers.ts";
 import { type FromThread, packError, type ToThread } from "./messages.ts";
 import { Outbox, type Post } from "./outbox.ts";
+import { answerPing } from "./pulse.ts";
 import type { AnyTask } from "./reading-task.ts";
 import { ServedTask } from "./served-task.ts";
 import type { TimeShares } from "./time-shares.ts";
@@ -36,6 +37,7 @@ export function serveTasks(
     if (!wasEmpty) Bun.gc(true);
   };
   const receive = (message: ToThread): void => {
+    if (message.kind === "ping") return answerPing(message);
     if (message.kind === "forget") return forget(message.contextIds);
     if (message.kind !== "start") return running.get(message.task)?.receive(message);
     const task = new ServedTask(parts, message);

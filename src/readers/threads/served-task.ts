@@ -64,7 +64,7 @@ export class ServedTask {
     }
   }
 
-  receive(message: Exclude<ToThread, { kind: "start" | "forget" }>): void {
+  receive(message: Exclude<ToThread, { kind: "start" | "forget" | "ping" }>): void {
     this.#parts.time.join(this.#usage);
     if (message.kind === "reply") this.#requests.get(message.request)?.resolve(message.value);
     else if (message.kind === "refusal")
@@ -94,7 +94,13 @@ export class ServedTask {
     return undefined;
   }
 
-  #callOf({ holder, isAlwaysSmall, keepsReaders, acceptsUnanswered }: CallTerms): ReadingCall {
+  #callOf({
+    holder,
+    isAlwaysSmall,
+    keepsReaders,
+    fetchesTogether,
+    acceptsUnanswered,
+  }: CallTerms): ReadingCall {
     const { readers, time } = this.#parts;
     const { signal } = this.#cancelled;
     const usage = this.#usage;
@@ -103,8 +109,10 @@ export class ServedTask {
       signal,
       isAlwaysSmall,
       readsAhead: true,
+      fetchesTogether,
       copiesResult: true,
       readers: keepsReaders ? readers : undefined,
+      threadReaders: readers,
       ledger: {
         get: async ({ holder: _holder, resumeToken, ...range }) => {
           const argument = resumeToken.length === 0 ? range : { ...range, resumeToken };

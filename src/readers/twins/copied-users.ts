@@ -32,7 +32,8 @@ export function completedSteps<Step extends UsersStep>(
   halves: readonly UsersHalf<Step>[],
   standIns: ReadonlyMap<Step, Step>,
 ): Map<Step, Step> {
-  const completed = withCopiedUsage(standIns);
+  const traced = halves.flatMap(({ source, steps }) => (source === "otel" ? steps : []));
+  const completed = withCopiedUsage(standIns, traced);
   for (const [copy, standIn] of standIns) {
     const ending = joinedEnding(standIn, copy);
     if (ending !== undefined) completed.set(standIn, changed(completed.get(standIn) ?? standIn, ending));

@@ -22,7 +22,10 @@ export function tellsMore(step: EndedStep, copy: EndedStep): boolean {
 }
 
 /** Takes the result of `standIns`. Returns for each stand-in that lacks the cost, the bill, the output tokens, the stop or the rarer facts of its copy the same step with them. */
-export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
+export function withCopiedUsage<Step extends CostedStep>(
+  standIns: ReadonlyMap<Step, Step>,
+  traced: readonly Step[] = [],
+): Map<Step, Step> {
   const completed = new Map<Step, Step>();
   let hasTotals = false;
   let hasOwnCosts = false;
@@ -34,8 +37,9 @@ export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<S
   }
   // The total of a run includes the calls that have their own costs.
   if (hasTotals && hasOwnCosts) completed.clear();
+  const retried = beforeUnpairedCalls(standIns, traced);
   for (const [copy, standIn] of standIns)
-    if (lacksOutput(standIn, copy))
+    if (lacksOutput(standIn, copy) && !retried.has(standIn))
       completed.set(standIn, changed(completed.get(standIn) ?? standIn, { tokens: copy.tokens }));
   for (const [copy, standIn] of standIns) {
     const step = completed.get(standIn) ?? standIn;
@@ -45,6 +49,17 @@ export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<S
       completed.set(standIn, changed(step, { isStopped: true }));
   }
   return completed;
+}
+
+/** Returns the calls without tokens after which a call that is only traced may have those of the stored answer. */
+function beforeUnpairedCalls<Step extends CostedStep>(
+  standIns: ReadonlyMap<Step, Step>,
+  traced: readonly Step[],
+): Set<Step> {
+  const paired = new Set([...standIns].flat());
+  const isSpare = (step?: Step): boolean => step?.tokens !== undefined && !paired.has(step);
+  const steps = traced.filter(({ kind }) => kind === "model");
+  return new Set(steps.filter(({ tokens }, at) => tokens === undefined && isSpare(steps[at + 1])));
 }
 
 /** Returns the changes that give a step the bill, the tier and the kinds of tokens that only its copy tells. */
@@ -61,9 +76,9 @@ function billingOf(
   return lacksDetails ? { tokens: withDetailsOf(step.tokens, told) } : undefined;
 }
 
-/** A span at its limit of attributes may keep the count of its input, and lose that of its output. */
+/** A failed span may have no usage. One at its limit of attributes may keep the count of its input, and lose that of its output. */
 function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedStep): boolean {
-  return tokens?.output === 0 && ofCopy !== undefined && ofCopy.input > 0 && ofCopy.output > 0;
+  return (tokens?.output ?? 0) === 0 && ofCopy !== undefined && ofCopy.input > 0 && ofCopy.output > 0;
 }
 
 /** The catalog's steps have getters, which a spread would lose. */

@@ -6,7 +6,7 @@
 
 import { isFlagged, isMissingAnswer } from "../endings.ts";
 import type { Step } from "../steps.ts";
-import { failureMark, markAt, type StepMarks } from "./step-marks.ts";
+import { hasText, type StepMarks } from "./step-marks.ts";
 
 export type Ending = Pick<Step, "status" | "finish" | "error">;
 
@@ -36,8 +36,4 @@ export function joinedEnding(counted: EndedStep, copy: EndedStep): Ending | unde
   const status = failure?.status ?? (counted.status === "error" ? "ok" : counted.status);
   const isSame = finish === counted.finish && failure?.error === counted.error;
   return isSame ? undefined : { finish, status, error: failure?.error };
-}
-
-function hasText({ marks }: EndedStep): boolean {
-  return (marks[markAt.text] ?? failureMark) !== failureMark;
 }

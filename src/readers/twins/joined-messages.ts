@@ -38,7 +38,7 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   const [storedSteps, tracedSteps] = [markedStepsOf(stored), markedStepsOf(traced)];
   const copies = tracedCopies(storedSteps, tracedSteps);
   const uncounted = standIns(storedSteps, tracedSteps, copies);
-  const completed = withCopiedUsage(uncounted);
+  const completed = withCopiedUsage(uncounted, tracedSteps);
   const countedFor = (step: PairedStep): CostedStep => {
     const counted = uncounted.get(step) ?? step;
     return completed.get(counted) ?? counted;

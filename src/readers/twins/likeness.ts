@@ -4,7 +4,7 @@
  * @module
  */
 
-import { failureMark, isDistinctive, markAt } from "./step-marks.ts";
+import { failureMark, hasText, isDistinctive, markAt } from "./step-marks.ts";
 import { areSimultaneous, haveOtherIds, type MarkedStep, tracedCopies, usageOf } from "./step-pairs.ts";
 
 type Pair = readonly [step: MarkedStep, copy: MarkedStep];
@@ -121,10 +121,6 @@ function agreesInAnyMark(pair: Pair): boolean {
 
 function hasOtherText(pair: Pair): boolean {
   return pair.every(hasText) && sharedMark(pair, markAt.text) === undefined;
-}
-
-function hasText({ marks }: MarkedStep): boolean {
-  return (marks[markAt.text] ?? failureMark) !== failureMark;
 }
 
 function sharedMark([step, copy]: Pair, at: number): number | undefined {

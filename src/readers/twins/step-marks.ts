@@ -49,6 +49,10 @@ function newMarksOf({ kind, id, error, message, continuation = [] }: Step): Step
   ];
 }
 
+export function hasText({ marks }: { readonly marks: StepMarks }): boolean {
+  return (marks[markAt.text] ?? failureMark) !== failureMark;
+}
+
 /** False for the mark of a text like `hi` or of an id like `call_1`, which many chats have. */
 export function isDistinctive(mark: number): boolean {
   return mark % 2 === 1;

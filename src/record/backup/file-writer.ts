@@ -5,47 +5,59 @@
  */
 
 import { create, toBinary } from "@bufbuild/protobuf";
+import { promisify } from "node:util";
+import { constants, zstdCompress } from "node:zlib";
 import {
   type File,
   FileSchema,
   IndexSchema,
+  type Piece,
   PieceSchema,
   type SavedLog,
 } from "../../gen/converge/backup/v1/files_pb.ts";
 import type { BackupRun } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import { nodeLogId } from "../ledger/store-port.ts";
 import { reusablePieceName } from "./file-names.ts";
-import { describedPiece, fullness } from "./piece-size.ts";
+import { PieceBuilder } from "./piece-builder.ts";
+import { describedPiece } from "./piece-size.ts";
 import { type Place, tidy } from "./places/place.ts";
-import { runBytes } from "./runs.ts";
+import type { ValueSharer } from "./values/value-sharer.ts";
 import { sha256Hex } from "../../system/sha256.ts";
 
 const indexLogs = 10_000;
+/** 16 MiB span a whole piece, so compression finds the repeats of any entries in it, however far apart they are. */
+const pieceWindow = { params: { [constants.ZSTD_c_windowLog]: 24 } };
 
 export class FileWriter {
   /** Of all that was written. */
   bytes = 0;
   readonly #place: Place;
   readonly #run: string;
+  readonly #sharer: ValueSharer;
   #count = 0;
   /** The files that no later run can use, and the pieces that it can. */
   readonly #ownNames: string[] = [];
   readonly #reusableNames: string[] = [];
-  #runs: BackupRun[] = [];
-  #held = { unpackedBytes: 0, entries: 0 };
+  readonly #held = new PieceBuilder();
+  #isHeldShared = false;
   readonly #pieces: File[] = [];
   #writing: Promise<unknown> = Promise.resolve();
 
-  constructor(place: Place, run: string) {
+  constructor(place: Place, run: string, sharer: ValueSharer) {
     this.#place = place;
     this.#run = run;
+    this.#sharer = sharer;
   }
 
   async add(run: BackupRun): Promise<void> {
-    this.#runs.push(run);
-    this.#held.unpackedBytes += runBytes(run);
-    this.#held.entries += run.entries.length;
-    if (fullness(this.#held) >= 1) await this.#send();
+    await this.#sharer.examine(run);
+    if (this.#sharer.isSharing) {
+      // The first copy of the repeat that begins the sharing may still be here.
+      const unshared = this.#isHeldShared ? [] : this.#held.take().runs;
+      this.#isHeldShared = true;
+      for (const each of [...unshared, run]) this.#held.add(this.#sharer.share(each));
+    } else this.#held.add(create(PieceSchema, { runs: [run] }));
+    if (this.#held.isFull) await this.#send();
   }
 
   /** Returns the pieces with what was added since the last call. */
@@ -55,8 +67,8 @@ export class FileWriter {
     return this.#pieces.splice(0);
   }
 
-  async piece(runs: BackupRun[]): Promise<File> {
-    return describedPiece(await this.file("piece", await pack(runs)), runs);
+  async piece(piece: Piece): Promise<File> {
+    return describedPiece(await this.file("piece", await pack(piece)), piece);
   }
 
   /** Those of `before` that would be written again are kept. */
@@ -84,10 +96,10 @@ export class FileWriter {
     return (await tidy(this.#place, [...this.#ownNames, ...(isAll ? this.#reusableNames : [])])) && isAll;
   }
 
-  async #reusablePiece(runs: BackupRun[]): Promise<File> {
+  async #reusablePiece(piece: Piece): Promise<File> {
     const name = reusablePieceName(this.#run, ++this.#count);
     this.#reusableNames.push(name);
-    return describedPiece(await this.#write(name, await pack(runs)), runs);
+    return describedPiece(await this.#write(name, await pack(piece)), piece);
   }
 
   async #write(name: string, bytes: Uint8Array): Promise<File> {
@@ -99,18 +111,17 @@ export class FileWriter {
   /** The next piece is fetched while this one is written. */
   async #send(): Promise<void> {
     await this.#writing;
-    if (this.#runs.length === 0) return;
+    if (this.#held.isEmpty) return;
+    const piece = this.#held.take();
     // The next run may use another node, which has another log of logs.
-    const isNodeLog = this.#runs[0]?.contextId === nodeLogId;
-    const writing = isNodeLog ? this.piece(this.#runs) : this.#reusablePiece(this.#runs);
+    const isNodeLog = piece.runs[0]?.contextId === nodeLogId;
+    const writing = isNodeLog ? this.piece(piece) : this.#reusablePiece(piece);
     this.#writing = writing.then((file) => this.#pieces.push(file));
     // The next call learns of a failure.
     this.#writing.catch(() => {});
-    this.#runs = [];
-    this.#held = { unpackedBytes: 0, entries: 0 };
   }
 }
 
-function pack(runs: BackupRun[]): Promise<Uint8Array> {
-  return Bun.zstdCompress(toBinary(PieceSchema, create(PieceSchema, { runs })));
+function pack(piece: Piece): Promise<Uint8Array> {
+  return promisify(zstdCompress)(toBinary(PieceSchema, piece), pieceWindow);
 }

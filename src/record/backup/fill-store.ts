@@ -30,6 +30,7 @@ import { hasContents } from "./removals/context-erasures.ts";
 import { revokedKey } from "./removals/removal-finder.ts";
 import { rowsOf } from "./runs.ts";
 import { damaged, readChecked, readPacked, rootOf, type SavedBackup, summaryOf } from "./saved-backup.ts";
+import { ValueSpool } from "./values/value-spool.ts";
 
 interface Filling {
   readonly backup: SavedBackup;
@@ -91,8 +92,14 @@ async function copyPieces(
   const readEarly = new Map<File, Uint8Array>();
   for (const file of newestSmall(manifest.pieces)) readEarly.set(file, await readChecked(place, file));
   let done = 0;
-  for (const file of manifest.pieces.toSorted((a, b) => rank(a) - rank(b))) {
-    for (const run of (await readPacked(place, file, PieceSchema, readEarly.get(file))).runs) {
+  const files = manifest.pieces.toSorted((a, b) => rank(a) - rank(b));
+  const leastNeeded = leastValuesFrom(files);
+  using spool = new ValueSpool();
+  for (const [index, file] of files.entries()) {
+    const piece = await readPacked(place, file, PieceSchema, readEarly.get(file));
+    spool.removeBelow(leastNeeded[index] ?? 0);
+    spool.add(piece);
+    for await (const run of spool.wholeRuns(piece)) {
       const { contextId } = run;
       const log = logs.get(contextId);
       if (log === undefined) throw damaged(place, file.name, `${logText(contextId)} is not in the index`);
@@ -103,11 +110,20 @@ async function copyPieces(
       else
         for (const leaf of run.entries.flatMap((wire) => readHeadRecord(wire) ?? []))
           if (lost.has(leaf.contextId)) lost.set(leaf.contextId, leaf.generation + 1);
+      await progress("restoring", done, total);
     }
-    await progress("restoring", done, total);
   }
   await copier.flush();
   return lost;
+}
+
+/** Returns for each piece the least number of a value that it or a later one needs. */
+function leastValuesFrom(files: readonly File[]): number[] {
+  let least = Infinity;
+  return files
+    .toReversed()
+    .map(({ values }) => (least = Math.min(least, Number(values?.first ?? Infinity))))
+    .reverse();
 }
 
 async function verify(
@@ -117,7 +133,8 @@ async function verify(
   const { entries: total } = summaryOf(backup);
   const whole: WholeStore = {
     ...store,
-    // Both were derived from the entries a moment ago.
+    // All three were derived from the entries a moment ago.
+    faults: () => [],
     misplacedIds: () => [],
     signedHeads: () => [],
   };

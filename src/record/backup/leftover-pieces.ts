@@ -17,8 +17,11 @@ import { type LogFetcher, type WantedLog, withPages } from "./log-fetcher.ts";
 import { describedPiece } from "./piece-size.ts";
 import type { ListedFile } from "./places/place.ts";
 import { rowsOf } from "./runs.ts";
-import { unpack } from "./saved-backup.ts";
+import { readPacked, unpack } from "./saved-backup.ts";
 import type { Update } from "./take-backup.ts";
+import { hasValues, recentPieces } from "./values/piece-values.ts";
+import { ScratchError } from "./values/scratch-table.ts";
+import { ValueSpool } from "./values/value-spool.ts";
 import { sha256Hex } from "../../system/sha256.ts";
 
 /** Gives the fetcher each piece that continues the backup with entries of the server, and yields its file. */
@@ -29,28 +32,49 @@ export async function* reuseLeftovers(
   parts: Update,
 ): AsyncGenerator<File, void> {
   const wanted = new Map(contexts.map((log) => [log.contextId, log]));
+  const { place, sharer, before } = parts;
+  using spool = new ValueSpool();
+  // The failed runs have continued the same manifest, so they have found repeats in the same pieces.
+  const unread = recentPieces(before?.manifest.pieces ?? []).filter(hasValues);
   for (const { name, bytes: listedBytes } of leftovers) {
-    const packed = listedBytes > limits.backupFileBytesMax ? undefined : await parts.place.read(name);
+    const packed = listedBytes > limits.backupFileBytesMax ? undefined : await place.read(name);
     if (packed === undefined) continue;
-    const runs = unlessThrown(() => unpack(packed, PieceSchema).runs) ?? [];
-    const frontiers = frontiersAfter(runs, wanted, parts);
-    if (runs.length === 0 || frontiers === undefined || !(await serverAgrees(frontiers, parts))) continue;
-    for (const run of runs) {
+    const piece = unlessThrown(() => unpack(packed, PieceSchema));
+    if (piece === undefined || piece.runs.length === 0 || !sharer.canFollow(piece)) continue;
+    try {
+      if (piece.payloads.length > 0)
+        for (const file of unread.splice(0)) spool.add(await readPacked(place, file, PieceSchema));
+      spool.add(piece);
+      const frontiers = await frontiersAfter(spool.wholeRuns(piece), wanted, parts);
+      if (frontiers === undefined || !(await serverAgrees(frontiers, parts))) {
+        spool.remove(piece);
+        continue;
+      }
+    } catch (error) {
+      // The rest is fetched again. A failure would keep these pieces, and so stop every later run too.
+      if (error instanceof ScratchError) return;
+      throw error;
+    }
+    sharer.learn(piece);
+    for await (const run of spool.wholeRuns(piece)) {
       const log = wanted.get(run.contextId);
       if (log !== undefined) fetcher.reuse(log, run);
     }
-    yield describedPiece(create(FileSchema, { name, bytes: packed.length, sha256: sha256Hex(packed) }), runs);
+    yield describedPiece(
+      create(FileSchema, { name, bytes: packed.length, sha256: sha256Hex(packed) }),
+      piece,
+    );
   }
 }
 
 /** Returns undefined if a run is damaged, does not continue its log, or reaches beyond the server's. */
-function frontiersAfter(
-  runs: readonly BackupRun[],
+async function frontiersAfter(
+  runs: AsyncIterable<BackupRun>,
   wanted: ReadonlyMap<string, WantedLog>,
   { logs, hasher }: Update,
-): Map<string, Frontier> | undefined {
+): Promise<Map<string, Frontier> | undefined> {
   const frontiers = new Map<string, Frontier>();
-  for (const run of runs) {
+  for await (const run of runs) {
     const { contextId, after, entries, contentHashes } = run;
     const { size = 0n, frontier: subtrees = new Uint8Array() } = logs.get(contextId) ?? {};
     const from = frontiers.get(contextId) ?? { size: Number(size), subtrees };

@@ -16,9 +16,11 @@ import { parseNote } from "../../core/tlog/signed-note.ts";
 import { parseVerifierKey } from "../../core/tlog/verifier-key.ts";
 import { numberOf } from "./file-names.ts";
 import { sealText } from "./seal.ts";
+import { hasValues } from "./values/piece-values.ts";
 import { sha256Hex } from "../../system/sha256.ts";
 
-const format = "converge-ledger-backup 1";
+/** Versions that know no shared values refuse the second. */
+const formats = { whole: "converge-ledger-backup 1", shared: "converge-ledger-backup 2" };
 
 /** A manifest that was signed by a key that it names. */
 export interface SealedManifest extends Manifest {
@@ -28,7 +30,8 @@ export interface SealedManifest extends Manifest {
   readonly signers: readonly Uint8Array[];
 }
 
-export function formatManifest(json: string, seal: string): Uint8Array {
+export function formatManifest(json: string, seal: string, pieces: readonly File[] = []): Uint8Array {
+  const format = pieces.some(hasValues) ? formats.shared : formats.whole;
   const rest = `${json}\n${seal}`;
   return encodeUtf8(`${format} ${sha256Hex(rest)}\n${rest}`);
 }
@@ -37,8 +40,11 @@ export function formatManifest(json: string, seal: string): Uint8Array {
 export function parseManifest(bytes: Uint8Array, hasher: Hasher): SealedManifest {
   const start = bytes.indexOf(0x0a) + 1;
   const header = Buffer.from(bytes.subarray(0, start)).toString("latin1");
-  if (!header.startsWith(`${format} `))
-    throw new Error(`it does not begin with "${format}": it is damaged, or a later version wrote it`);
+  const format = Object.values(formats).find((known) => header.startsWith(`${known} `));
+  if (format === undefined)
+    throw new Error(
+      `it does not begin with "${formats.whole}" or "${formats.shared}": it is damaged, or a later version wrote it`,
+    );
   if (header !== `${format} ${sha256Hex(bytes.subarray(start))}\n`)
     throw new Error("its bytes do not have the SHA-256 in its first line");
   const rest = decodeUtf8(bytes.subarray(start));

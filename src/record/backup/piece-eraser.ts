@@ -12,27 +12,36 @@ import type { BackupRun } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import { rowsOf } from "./runs.ts";
 import { readPacked } from "./saved-backup.ts";
 import type { Update } from "./take-backup.ts";
+import { LooseValues } from "./values/loose-values.ts";
+import { entryKey } from "./values/piece-values.ts";
 
 /** By context id, oldest first. */
 export type Erasures = Map<string, Set<RecordedErasure>>;
 
-/** Returns the pieces, with new ones in the place of those that held erased entries. Empties the sets of `erasures`. */
+/** Returns the pieces, with new ones in the place of those that held erased entries or their values. Empties the sets of `erasures`. */
 export async function withoutErased(
   pieces: readonly File[],
   erasures: Erasures,
-  { place, writer, hasher, progress }: Update,
+  parts: Update,
 ): Promise<File[]> {
+  const { place, writer, hasher, progress } = parts;
+  using loose = new LooseValues();
   const kept: File[] = [];
   let erased = 0;
   // Backwards, because the last entry of a range tells whether the record is of this history.
   for (const file of pieces.toReversed()) {
-    const runs = mayHold(file, erasures) ? (await readPacked(place, file, PieceSchema)).runs : [];
-    const before = erased;
-    for (const run of runs.toReversed()) erased += erase(run, erasures.get(run.contextId), hasher);
-    kept.push(erased === before ? file : await writer.piece(runs));
-    if (erased > before) await progress("erasing", erased, 0);
+    const piece = mayHold(file, erasures) ? await readPacked(place, file, PieceSchema) : undefined;
+    const keys =
+      piece?.runs.toReversed().flatMap((run) => erase(run, erasures.get(run.contextId), hasher)) ?? [];
+    if (piece === undefined || keys.length === 0) {
+      kept.push(file);
+      continue;
+    }
+    loose.release(piece, new Set(keys));
+    kept.push(await writer.piece(piece));
+    await progress("erasing", (erased += keys.length), 0);
   }
-  return kept.reverse();
+  return await loose.sweep(kept.reverse(), parts, () => progress("erasing", erased, 0));
 }
 
 function mayHold({ first, last }: File, erasures: Erasures): boolean {
@@ -50,13 +59,13 @@ function mayHold({ first, last }: File, erasures: Erasures): boolean {
   return false;
 }
 
-/** Returns how many entries of the run it has replaced. */
-function erase(run: BackupRun, records: Set<RecordedErasure> | undefined, hasher: Hasher): number {
-  if (records === undefined) return 0;
+/** Returns the keys of the entries that it has replaced. A tombstone needs nothing of a payload that was cut out. */
+function erase(run: BackupRun, records: Set<RecordedErasure> | undefined, hasher: Hasher): string[] {
+  if (records === undefined) return [];
   const rows = rowsOf(run);
   const first = Number(run.after) + 1;
   const isDone = new Uint8Array(rows.length);
-  let count = 0;
+  const keys: string[] = [];
   for (const record of records) {
     if (record.to < first) continue;
     const last = rows[record.to - first];
@@ -73,8 +82,8 @@ function erase(run: BackupRun, records: Set<RecordedErasure> | undefined, hasher
       const erased = tombstone(row, record, hasher);
       if (erased === undefined) continue;
       run.entries[at] = erased.wire;
-      count += 1;
+      keys.push(entryKey(run.contextId, row.sequence));
     }
   }
-  return count;
+  return keys;
 }

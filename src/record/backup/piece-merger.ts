@@ -1,15 +1,15 @@
 /**
  * Merges small pieces, so that the number of files follows the size of the ledger and not the number of runs. Only neighbours are
- * merged, which keeps the entries of each log in order.
+ * merged, which keeps the entries of each log in order, and each shared value before its references.
  *
  * @module
  */
 
 import { type File, PieceSchema } from "../../gen/converge/backup/v1/files_pb.ts";
-import type { BackupRun } from "../../gen/converge/ledger/v1/backup_pb.ts";
 import { nodeLogId } from "../ledger/store-port.ts";
 import { runIn } from "./file-names.ts";
-import { fullness, sizeOfRuns } from "./piece-size.ts";
+import { PieceBuilder } from "./piece-builder.ts";
+import { fullness, sizeOfPiece } from "./piece-size.ts";
 import { readPacked } from "./saved-backup.ts";
 import type { Update } from "./take-backup.ts";
 
@@ -68,17 +68,13 @@ function stretchesOf(files: readonly File[]): Stretch[] {
 
 async function merge(files: readonly File[], { place, writer, progress }: Update): Promise<File[]> {
   const merged: File[] = [];
-  let runs: BackupRun[] = [];
-  let [filled, done] = [0, 0];
+  const builder = new PieceBuilder();
+  let done = 0;
   for (const file of files) {
     const piece = await readPacked(place, file, PieceSchema);
-    const size = sizeOfRuns(piece.runs);
-    runs = runs.concat(piece.runs);
-    filled += fullness(size);
-    await progress("merging", (done += size.entries), 0);
-    if (filled < 1 && file !== files.at(-1)) continue;
-    merged.push(await writer.piece(runs));
-    [runs, filled] = [[], 0];
+    builder.add(piece);
+    await progress("merging", (done += sizeOfPiece(piece).entries), 0);
+    if (builder.isFull || file === files.at(-1)) merged.push(await writer.piece(builder.take()));
   }
   return merged;
 }

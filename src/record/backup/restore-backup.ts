@@ -42,6 +42,7 @@ import type { RemovalSource } from "./removals/removal.ts";
 import { restoredGeneration } from "./restored-generation.ts";
 import { type BackupSummary, openBackup, readChecked, type SavedBackup, summaryOf } from "./saved-backup.ts";
 import { noBackup, trustedSigner } from "./trust.ts";
+import { scratchAlsoIn } from "./values/scratch-table.ts";
 
 export interface VerifyRequest {
   /** Verifier keys, one of which must have signed the backup; without any, those that it names are believed. */
@@ -147,6 +148,7 @@ export async function restoreBackup(
     throw new Error(`${withoutPassword(url ?? data)} holds a ledger; restore into an empty target`);
   if (present === undefined) makeDataDirectory(data);
   await target.begin(ledgerId, publicKeysOf(keys));
+  using _ = scratchAlsoIn(data);
   const signedIn = await fillStore({ backup, store, hasher, progress });
   const removals: AppliedRemovals[] = [];
   for (const source of sources) removals.push(await applyRemovals(source, store, hasher, progress));

@@ -36,6 +36,7 @@ import { lockPlace, type PlaceLock } from "./place-lock.ts";
 import { type ListedFile, type Place, tidy } from "./places/place.ts";
 import { type BackupSummary, openBackup, type SavedBackup, summaryOf } from "./saved-backup.ts";
 import { sealText } from "./seal.ts";
+import { ValueSharer } from "./values/value-sharer.ts";
 import { parseNote } from "../../core/tlog/signed-note.ts";
 import { sha256Hex } from "../../system/sha256.ts";
 
@@ -70,9 +71,10 @@ export async function takeBackup(
     throw new Error(
       `${place.name} holds a backup of another ledger, ${before.manifest.checkpoint.origin}; name an empty place`,
     );
-  const writer = new FileWriter(place, lock.run);
+  using sharer = new ValueSharer(place, before?.manifest.pieces ?? []);
+  const writer = new FileWriter(place, lock.run, sharer);
   const logs = before?.logs ?? new Map<string, SavedLog>();
-  const update = { ...request, place, writer, hasher, source, before, logs };
+  const update = { ...request, place, writer, sharer, hasher, source, before, logs };
   // Tells the pieces of a first backup that was cut off from those that have lost their manifest.
   const first = `${lock.run}.first`;
   let bytes: Uint8Array;
@@ -131,6 +133,7 @@ async function refuseForeignFiles(place: Place): Promise<void> {
 export interface Update extends BackupRequest {
   readonly place: Place;
   readonly writer: FileWriter;
+  readonly sharer: ValueSharer;
   readonly hasher: Hasher;
   readonly source: BackupSource;
   readonly before: SavedBackup | undefined;
@@ -227,7 +230,7 @@ async function sealedManifest(
   const indexes = await writer.indexes([...logs.values()], before?.manifest.indexes ?? []);
   const manifest = create(ManifestSchema, { ...fetched, ...places, source, indexes, key });
   const json = toJsonString(ManifestSchema, manifest);
-  return formatManifest(json, await seal(update, sha256Hex(json)));
+  return formatManifest(json, await seal(update, sha256Hex(json)), manifest.pieces);
 }
 
 async function contextsOf(server: BackupServer): Promise<WantedLog[]> {

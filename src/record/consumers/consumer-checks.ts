@@ -1,5 +1,5 @@
 /**
- * Checks of a consumer's name, prefix, key and cursor. All throw INVALID_ARGUMENT.
+ * Checks of a consumer's name, prefix, key and cursor.
  *
  * @module
  */
@@ -46,4 +46,12 @@ function checkField(field: keyof ConsumerInput, text: string, bytesMax: number):
       field,
       remedy: "remove U+0000 to U+001F and U+007F to U+009F",
     });
+}
+
+/** With another prefix or key, the saved position would skip earlier entries that the consumer has never seen. Throws CONSUMER_DIFFERS. */
+export function requireSameEntries(stored: ConsumerRow, input: ConsumerInput): void {
+  const field = (["prefix", "key"] as const).find((name) => stored[name] !== input[name]);
+  if (field === undefined) return;
+  const text = `consumer ${quote(stored.name)} has the ${field} ${quote(stored[field])}, not ${quote(input[field])}`;
+  throw refused("CONSUMER_DIFFERS", text, { field, value: input[field] });
 }

@@ -4,11 +4,15 @@
  * @module
  */
 
+import { referenceText } from "../../core/causes.ts";
 import type { ConsumerRow } from "../../core/consumer.ts";
+import { parseShareName } from "../../core/context-share.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { LagRequest } from "../ledger/order/follow-port.ts";
+import type { ConsumerInput } from "./consumer-checks.ts";
 import type { ConsumerStore } from "./consumer-store.ts";
 
 export interface ConsumerLag {
@@ -17,6 +21,8 @@ export interface ConsumerLag {
   readonly isLowerBound: boolean;
   /** The age of the first waiting entry; 0 without any. */
   readonly seconds: number;
+  /** The first waiting entry as `context@sequence`. */
+  readonly first?: string | undefined;
 }
 
 interface LagParts {
@@ -24,15 +30,24 @@ interface LagParts {
   readonly clock: Pick<Clock, "nowNs">;
 }
 
+export function lagRequest({ name, prefix, key, cursor }: ConsumerInput): LagRequest {
+  return { prefix, key, cursor, share: parseShareName(name).share };
+}
+
 /** Returns undefined if the ledger cannot tell now. */
 export async function measureLag(
   { ledger, clock }: LagParts,
-  { prefix, cursor }: ConsumerRow,
+  row: ConsumerRow,
 ): Promise<ConsumerLag | undefined> {
   try {
-    const { entries, isLowerBound, oldestAtNs } = await ledger.lag({ prefix, cursor });
+    const { entries, isLowerBound, oldestAtNs, first } = await ledger.lag(lagRequest(row));
     const ageMs = oldestAtNs === undefined ? 0 : Number((clock.nowNs() - oldestAtNs) / 1_000_000n);
-    return { entries, isLowerBound, seconds: Math.max(0, ageMs) / 1000 };
+    return {
+      entries,
+      isLowerBound,
+      seconds: Math.max(0, ageMs) / 1000,
+      first: first && referenceText(first),
+    };
   } catch (error) {
     if (error instanceof LedgerError) return undefined;
     throw error;

@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { Cause } from "../../core/causes.ts";
 import { isTimeBased } from "../../core/entry-id.ts";
 import { quote } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
@@ -21,6 +22,10 @@ import {
 } from "../ledger/store-port.ts";
 import { completedSubtrees } from "../proofs/completed-subtrees.ts";
 import { parseHeadRecord } from "../../core/tlog/records.ts";
+import { causesElsewhere, HeldEffects } from "./held-effects.ts";
+
+/** Those of the whole log: right with its last page. */
+type Clocks = Omit<Head, "log" | "latest" | "bytes">;
 
 /** Of one read; a commit has less than twice as much. */
 const page = { entriesMax: 4096, bytesMax: 4 * 1024 * 1024 };
@@ -36,6 +41,7 @@ export class LogCopier {
   #rows: NewRow[] = [];
   #bytes = 0;
   readonly #heads = new Map<string, HeadChange>();
+  readonly #held = new HeldEffects<{ readonly clocks: Clocks; head: Head | undefined }>();
   #writing: Promise<void> = Promise.resolve();
 
   constructor(target: Store, hasher: Hasher, damaged: typeof damagedInSource = damagedInSource) {
@@ -59,10 +65,45 @@ export class LogCopier {
     }
   }
 
-  /** Adds a page of rows after `from`, and returns the new head. The clocks are those of the whole log: right with its last page. */
+  /** Adds a page of rows after `from`, and returns the `from` of the next page. */
   async add(
     contextId: string,
-    { lamport, appendedAtNs, createdAtNs }: Omit<Head, "log" | "latest" | "bytes">,
+    clocks: Clocks,
+    from: Head | undefined,
+    rows: readonly StoredEntry[],
+  ): Promise<Head> {
+    if (contextId === nodeLogId) await this.#release();
+    const heldFrom = this.#held.has(contextId)
+      ? 0
+      : rows.findIndex((row) => causesElsewhere(contextId, row).length > 0);
+    if (heldFrom === -1) return await this.#write(contextId, clocks, from, rows);
+    const head = heldFrom === 0 ? from : await this.#write(contextId, clocks, from, rows.slice(0, heldFrom));
+    this.#held.hold(contextId, { clocks, head }, rows.slice(heldFrom));
+    return { ...clocks, log: 0, bytes: 0, latest: (from?.latest ?? 0) + rows.length };
+  }
+
+  /** Resolves when everything is on the target's disk. */
+  async flush(): Promise<void> {
+    await this.#release();
+    await this.#send();
+    await this.#writing;
+  }
+
+  /** The logs of one commit have no order among each other, so an effect begins a new one. */
+  async #release(): Promise<void> {
+    const isUnsent = ({ contextId, sequence }: Cause): boolean => {
+      const change = this.#heads.get(contextId);
+      return change !== undefined && sequence > (change.from?.latest ?? 0);
+    };
+    for (const [{ contextId, ...row }, log] of this.#held.release()) {
+      if (causesElsewhere(contextId, row).some(isUnsent)) await this.#send();
+      log.head = await this.#write(contextId, log.clocks, log.head, [row]);
+    }
+  }
+
+  async #write(
+    contextId: string,
+    { lamport, appendedAtNs, createdAtNs }: Clocks,
     from: Head | undefined,
     rows: readonly StoredEntry[],
   ): Promise<Head> {
@@ -92,12 +133,6 @@ export class LogCopier {
     this.#heads.set(contextId, { ...(this.#heads.get(contextId) ?? { contextId, from }), to });
     if (this.#rows.length >= page.entriesMax || this.#bytes >= page.bytesMax) await this.#send();
     return to;
-  }
-
-  /** Resolves when everything is on the target's disk. */
-  async flush(): Promise<void> {
-    await this.#send();
-    await this.#writing;
   }
 
   /** The next page is read while this one is written. */

@@ -7,7 +7,7 @@
 import { Database } from "bun:sqlite";
 import { existsSync } from "node:fs";
 import type { ConsumerTable } from "../consumers/consumer-table.ts";
-import type { ConsumerRow } from "../../core/consumer.ts";
+import { type ConsumerRow, standingConsumers } from "../../core/consumer.ts";
 import { unhex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { isPostgresUrl, withoutPassword } from "../../core/postgres-url.ts";
@@ -74,7 +74,7 @@ END $$`;
 export async function openSource(place: string, access: Access): Promise<Source> {
   if (isPostgresUrl(place)) {
     const { postgres, store } = await openDatabase(place, access, false);
-    const consumers = await consumersOf(postgres.consumers);
+    const consumers = standingConsumers(await consumersOf(postgres.consumers));
     // The first reading of the order writes, which must not look like another process.
     if (consumers.length > 0) await store.order();
     const look = async (): Promise<[string[], string]> => theRow(await postgres.execute(sourceSql));
@@ -104,9 +104,10 @@ export async function openSource(place: string, access: Access): Promise<Source>
     await close();
     throw ofCluster(place);
   }
+  const consumers = store.consumers();
   return {
     store,
-    consumers: store.consumers()?.filter(({ isDeleted }) => !isDeleted),
+    consumers: consumers && standingConsumers(consumers),
     publicKeys: [],
     generation,
     movedTo: async () => movedTo(paths),
@@ -174,8 +175,8 @@ export async function openTarget(place: string, access: Access): Promise<Target>
 }
 
 async function consumersOf(table: ConsumerTable): Promise<ConsumerRow[]> {
-  // Servers that create consumers at the same moment can each exceed the limit by one.
-  return await table.list({ startAfter: "", limit: 2 * limits.consumersMax });
+  // Each can have a reset, and servers that create consumers at the same moment can each exceed the limit by one.
+  return await table.list({ startAfter: "", limit: 3 * limits.consumersMax });
 }
 
 async function setConsumers(table: ConsumerTable, rows: readonly ConsumerRow[]): Promise<void> {

@@ -69,6 +69,14 @@ export function isWellFormed({ contentHash, wire }: StoredEntry): boolean {
   return isHash(contentHash) && wire instanceof Uint8Array;
 }
 
+/** Tells if the rows are exactly the entries of a range, all well formed. */
+export function isWholeRange(rows: readonly StoredEntry[], after: number, through: number): boolean {
+  return (
+    rows.length === through - after &&
+    rows.every((row, at) => row.sequence === after + 1 + at && isWellFormed(row))
+  );
+}
+
 function isHash(hash: unknown): hash is Hash {
   return hash instanceof Uint8Array && hash.length === hashBytes;
 }

@@ -84,7 +84,7 @@ class DataVerification {
     const totals = yield* this.#tried(theFile, () => this.#store.totals());
     this.#total = (totals?.entries ?? 0) + (nodeHead?.latest ?? 0);
     yield { kind: "progress", verified: 0, total: this.#total };
-    const faults = yield* this.#tried(theFile, () => file?.faults());
+    const faults = yield* this.#tried(theFile, () => this.#store.faults());
     for (const detail of faults ?? []) yield { kind: "damage", log: theFile, sequence: 0, detail };
     const unlisted = yield* this.#contexts(nodeHead);
     if (unlisted !== undefined) yield { kind: "damage", log: theFile, sequence: 0, detail: unlisted };

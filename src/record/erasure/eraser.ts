@@ -201,8 +201,10 @@ export class Eraser {
       const page = await this.#page(state, log, after, erasure);
       if (!stands() || signal.aborted) return undefined;
       after = page.through;
-      const isHidden = after === erasure.to && leavesNothing;
-      if (page.tombstones.length > 0 || isHidden)
+      const isLast = after === erasure.to;
+      const isHidden = isLast && leavesNothing;
+      // Even an empty step deletes the shared values that an interrupted one has left, and that must come before the wipe.
+      if (page.tombstones.length > 0 || isLast)
         await this.#write({ log, tombstones: page.tombstones, ...(isHidden && { hiddenAt: sequence }) });
       this.erased += page.tombstones.length;
       // Watchers share the newest entries in memory.

@@ -14,6 +14,10 @@ export interface LateRecordParts {
   readonly ledger: Pick<LedgerApi, "get" | "list" | "append" | "appendBatch" | "rollbacks">;
   readonly erasures: Pick<Erasures, "erase">;
   readonly attributeNames?: NameSource | undefined;
+  /** Is called before a request stores anything. It disposes of the result at its end, after `onInterrupted`. */
+  readonly onDelivery?: () => Disposable;
+  /** Takes the traces of a request that may have stored them without listing them. */
+  readonly onInterrupted?: (traceIds: readonly string[]) => void;
   /** Finds the stored evaluations that name one of the responses. */
   readonly evaluationsOf?: (
     traces: readonly TracedResponses[],

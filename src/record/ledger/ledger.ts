@@ -195,7 +195,7 @@ export class Ledger implements LedgerApi {
       loader: new Loader({ ...shared, zstd, inflate }),
       advanced: (state, rows) => heads.advanced(state, rows),
     };
-    this.order = new LocalOrder({ ...shared, watches });
+    this.order = new LocalOrder({ ...shared, damage, watches });
     this.erasures = new LocalErasures({ ...this.inside, others, ledger: this, waits: this.#waits });
     const forgetInMemory = (erased: readonly { contextId: string }[]): void =>
       erased.forEach(({ contextId }) => cache.forget(contextId));

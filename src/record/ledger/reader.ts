@@ -5,7 +5,7 @@
  */
 
 import { refused } from "../../core/reasons.ts";
-import { type Cursor, encodeResumeToken, parseResumeToken } from "../../core/cursor.ts";
+import { type Cursor, encodeResumeToken, parseResumeToken, prefixOf } from "../../core/cursor.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Holder } from "../../core/shared-pool.ts";
@@ -66,7 +66,7 @@ export interface GetResult {
 }
 
 /** A read of so many entries, or of about so many bytes, waits for a turn. */
-export const largeRead = { entries: limits.readPageEntries, bytes: 64 * 1024 };
+const largeRead = { entries: limits.readPageEntries, bytes: 64 * 1024 };
 
 export class Reader {
   /** For the pages of long reads. */
@@ -106,9 +106,12 @@ export class Reader {
             : await this.resolve(state, parseResumeToken(input.resumeToken, "resume_token"));
         const end = beforeSequence === 0n ? latestSequence : atMost(latestSequence, beforeSequence - 1n);
         const range = { after, through: Math.max(after, end) };
+        const { head } = state;
         const { entries, more } = await this.#collect(state, input, range);
-        if (input.isCheck === true)
+        if (input.isCheck === true) {
+          this.#noteEnd(state, head, entries.at(-1));
           return { entries, latestSequence, more, resumeToken: input.resumeToken, newestFirst };
+        }
         const last = newestFirst ? entryAt(entries[0], range.through) : entries.at(-1);
         const resumeToken =
           last === undefined
@@ -208,6 +211,12 @@ export class Reader {
     return entry === undefined || beginsWith(entry.contentHash, hashPrefix);
   }
 
+  /** Spares the next cursor at the end the reading of an entry that was just read. `head` is from before that read. */
+  #noteEnd(state: ContextState, head: Head | undefined, entry: StoredEntry | undefined): void {
+    if (head === undefined || head !== state.head || entry?.sequence !== head.latest) return;
+    this.#confirmedEnds.set(head, prefixOf(entry.contentHash).toBase64());
+  }
+
   /** Throws DATA_LOSS if the entry is damaged and what is left of it does not tell. */
   async #holds(state: ContextState, sequence: number, hashPrefix: Uint8Array): Promise<boolean> {
     const end = state.head?.latest === sequence ? state.head : undefined;
@@ -288,7 +297,7 @@ export class Reader {
 }
 
 /** Judges by the mean size of the context's entries. */
-function mayBeLarge(
+export function mayBeLarge(
   { head }: ContextState,
   { after, through, entriesMax }: Pick<ReadRange, "after" | "through" | "entriesMax">,
 ): boolean {

@@ -187,13 +187,15 @@ export function isBadValue(error: unknown): boolean {
   return cause instanceof Error && "errno" in cause && cause.errno === "XX001";
 }
 
-/** A full disk, with the `shortage` that clients are told: how much is free, and what to do. */
+/** A full disk, with the `shortage` that clients are told. */
 export class NoRoomError extends StoreError {
   constructor(
     readonly action: string,
     readonly shortage: string,
     /** About the size of a smaller commit that there is room for. */
     readonly fittingBytes = 0,
+    /** How much is free, for the log alone: a tenant could tell from it whether another has stored the same value. */
+    readonly figures?: string,
   ) {
     super("full", `Cannot ${action}: ${shortage}`);
   }
@@ -388,6 +390,11 @@ export interface Store {
   head(contextId: string): Promise<Head | undefined>;
   read(range: ReadRange): Promise<StoredEntry[]>;
   /**
+   * Reads a page of each range in one snapshot, and stops after the page with which they hold `bytesMax`. A store with
+   * {@link OtherWriters} is not asked.
+   */
+  readRanges?(ranges: readonly ReadRange[], bytesMax: number): Promise<StoredEntry[][]>;
+  /**
    * Runs many small reads in the way that is cheapest for the engine, and returns their results in order. Rejects if one does.
    * They need not see the same commits.
    */
@@ -514,6 +521,8 @@ export interface WholeStore extends Pick<
   Store,
   "head" | "read" | "list" | "totals" | "contentHashes" | "subtreeRoots" | "signedHead" | "nodeId"
 > {
+  /** Returns what is wrong with the store's own structures, in words. */
+  faults(): Awaitable<readonly string[]>;
   /** Returns at most 100 sequences of entries that are found under an id that is not their own. */
   misplacedIds(log: number): Awaitable<readonly number[]>;
   /** Returns signed heads in the byte order of their contexts; the empty id is the log of logs. */

@@ -107,7 +107,7 @@ export class CommitWriter {
     return this.#commit(commit, extras, nextLog, "heap");
   }
 
-  /** `table` is where entries go, if they can, that are no plain append. */
+  /** `table` is where entries go, if they can, that are no plain append. With `block`, no values are shared. */
   #commit(commit: PackedCommit, extras: CommitExtras, nextLog: number, table: Table): CommitOutcome {
     const { blocks, heads, marks } = commit;
     const { removals = [], logged = [], also = [] } = extras;
@@ -117,7 +117,7 @@ export class CommitWriter {
       const runs = new Map(runsOf(blocks).map((run) => [run[0]?.log, run]));
       const moved =
         removals.find((removal) => !this.#remove(removal))?.contextId ??
-        heads.find((change) => !this.#moveHead(change, runs))?.id;
+        heads.find((change) => !this.#moveHead(change, runs, table))?.id;
       if (moved !== undefined) {
         this.#rollback();
         return { kind: "head-moved", contextId: typeof moved === "string" ? moved : decodeUtf8(moved) };
@@ -155,7 +155,8 @@ export class CommitWriter {
       if (error instanceof HeadDamage)
         return { kind: "head-moved", contextId: error.contextId, isDamaged: true };
       const failure = this.#failure("commit", error);
-      // A sound copy must be able to replace a log whose pages of `heap`, `stretch` or `finder` are damaged.
+      // A sound copy must be able to replace a log whose pages of `heap`, `stretch` or `finder` are damaged, and an append must
+      // not depend on the pages of shared values.
       if (table === "heap" && sqliteCode(error).startsWith("SQLITE_CORRUPT"))
         return this.#commit(commit, extras, nextLog, "block");
       throw failure;
@@ -163,15 +164,18 @@ export class CommitWriter {
   }
 
   /** Writes tombstones in one transaction. Throws as `commit` does. */
-  erase(steps: readonly ErasureStep[]): void {
-    try {
-      this.#sql.begin.run();
-      for (const step of steps) this.#erasures.erase(step, this.#latestOf(step.log) > 0);
-      this.#sync("erase entries");
-    } catch (error) {
-      this.#rollback();
-      throw this.#failure("erase entries", error);
-    }
+  erase(steps: readonly ErasureStep[], releasesValues = false): void {
+    this.#erasing(() => {
+      for (const step of steps) {
+        const erase = (): void => this.#erasures.erase(step, this.#latestOf(step.log) > 0);
+        if (releasesValues) this.heap.values.releasing(step.log, erase);
+        else erase();
+      }
+    });
+  }
+
+  deleteReleasedValues(log: number, bytesMax: number): boolean {
+    return this.#erasing(() => this.heap.values.deleteReleased(log, bytesMax));
   }
 
   /**
@@ -238,13 +242,13 @@ export class CommitWriter {
    * Returns false if the context has another head than the change is based on. The blocks of a plain append go to the heap, and are
    * taken out of `runs`.
    */
-  #moveHead(change: PackedHeadChange, runs: Map<number | undefined, Block[]>): boolean {
+  #moveHead(change: PackedHeadChange, runs: Map<number | undefined, Block[]>, table: Table): boolean {
     const { from, to } = change;
     const run = runs.get(to.log);
     const hasOtherRows = this.#staged.has(to.log) || this.#hasLeftovers(to.log);
     const mayBePlain = run !== undefined && !hasOtherRows && !this.heap.passes.isStuck(to.log);
     if (mayBePlain && isPlainAppend(change, run) && this.#heads.admit(change)) {
-      this.heap.writer.append(run, to);
+      this.heap.writer.append(run, to, table === "heap");
       runs.delete(to.log);
       return true;
     }
@@ -356,6 +360,18 @@ export class CommitWriter {
     } catch (error) {
       if (isFull(preciseCode(error, this.#directory))) return false;
       throw error;
+    }
+  }
+
+  #erasing<T>(work: () => T): T {
+    try {
+      this.#sql.begin.run();
+      const result = work();
+      this.#sync("erase entries");
+      return result;
+    } catch (error) {
+      this.#rollback();
+      throw this.#failure("erase entries", error);
     }
   }
 

@@ -61,4 +61,6 @@ export interface IndexStore {
   drop(index: string, segment: number, version?: number): Promise<void>;
   /** Returns rows in the order of their addresses; undefined for a missing one. The arrays belong to the caller. */
   read(index: string, rows: readonly RowAddress[]): Promise<(Uint8Array | undefined)[]>;
+  /** Answers false as long as a server of 0.7.0, which cannot read a segment with deltas, may run beside this one. */
+  allowsDeltas(): Promise<boolean>;
 }

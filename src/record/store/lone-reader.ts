@@ -55,7 +55,7 @@ const readableSchemaMin = 6;
 
 function requireReadable(schema: number, { ledger }: DataPaths): void {
   const newest = migrations.at(-1)?.version ?? 0;
-  if (schema >= readableSchemaMin && schema <= newest) return;
+  if (schema >= readableSchemaMin) return;
   throw new StoreOpenError(
     "no-space",
     `Cannot open ${ledger}: nothing can be written there, and its schema is version ${schema} and must be brought to ${newest} first; ` +

@@ -17,6 +17,7 @@ import heapSql from "./migrations/0008-heap.sql" with { type: "text" };
 import consumersSql from "./migrations/0009-consumers.sql" with { type: "text" };
 import indexesSql from "./migrations/0010-indexes.sql" with { type: "text" };
 import catalogSql from "./migrations/0011-catalog.sql" with { type: "text" };
+import sharedValuesSql from "./migrations/0012-shared-values.sql" with { type: "text" };
 import { queryOnce, StoreOpenError } from "./sqlite-failure.ts";
 
 export interface Migration {
@@ -28,7 +29,7 @@ export interface Migration {
   readonly isCompatible?: boolean;
 }
 
-/** The steps that a program must know to open the file. */
+/** The steps that a program must know to open any file. */
 export const migrations: readonly Migration[] = [
   { version: 1, name: "ledger", sql: ledgerSql },
   { version: 2, name: "integrity", sql: integritySql },
@@ -42,9 +43,13 @@ export const migrations: readonly Migration[] = [
   { version: 10, name: "indexes", sql: indexesSql },
 ];
 
+/** Programs must know this step once the file has had a shared value. */
+export const sharedValuesStep = 12;
+
 export const allMigrations: readonly Migration[] = [
   ...migrations,
   { version: 11, name: "catalog", sql: catalogSql, isCompatible: true },
+  { version: sharedValuesStep, name: "shared-values", sql: sharedValuesSql, isCompatible: true },
 ];
 
 type MigrationTable = "migration" | "compatible_migration";
@@ -65,7 +70,7 @@ export interface AppliedMigration {
  */
 export function migrate(db: Database, path: string, steps: readonly Migration[] = allMigrations): void {
   const applied = appliedMigrations(db);
-  const known = steps.findLast(({ isCompatible }) => !isCompatible)?.version ?? 0;
+  const known = steps.at(-1)?.version ?? 0;
   const newest = applied.at(-1)?.version ?? 0;
   if (newest > known) {
     throw new StoreOpenError(

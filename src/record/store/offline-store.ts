@@ -17,8 +17,10 @@ import { FactsReader, toSigned } from "./facts.ts";
 import { FileReaders } from "./file-readers.ts";
 import { heapFaults } from "./heap/heap-faults.ts";
 import { indexFaults } from "./indexes/index-damage.ts";
+import { sharedValuesStep } from "./migrations.ts";
 import { type Locking, openUnchanged, type UnchangedLedger } from "./open-unchanged.ts";
 import { queryOnce, reasonOf, toStoreError, unlessDamaged } from "./sqlite-failure.ts";
+import { valueFaults } from "./values/value-faults.ts";
 
 /** Every method throws or rejects with StoreError if the file cannot be read or is damaged. */
 export interface OfflineStore
@@ -106,6 +108,7 @@ function offlineStore({ db, schema, loss, [Symbol.dispose]: close }: UnchangedLe
           .concat(pageFaults(db, schema))
           .concat(schema < blocksSchema ? [] : (unlessDamaged(() => blockFaults(db, faultsMax)) ?? []))
           .concat((heap && unlessDamaged(() => heapFaults(db, heap, faultsMax))) ?? [])
+          .concat(schema < sharedValuesStep ? [] : (unlessDamaged(() => valueFaults(db)) ?? []))
           .slice(0, faultsMax),
       ),
     isOfCluster: () =>

@@ -10,7 +10,7 @@ import { accessSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type DataPaths, deniedAccess, directoryError, fileBytes } from "./data-directory.ts";
 import { lostCommits, mayHaveFrames } from "./lost-commits.ts";
-import { applicationId, appliedMigrations, migrations } from "./migrations.ts";
+import { allMigrations, applicationId, appliedMigrations } from "./migrations.ts";
 import { queryOnce, reasonOf, sqliteCode, StoreOpenError } from "./sqlite-failure.ts";
 import { requireSqlite, sqliteVersion } from "./open-ledger.ts";
 
@@ -119,7 +119,7 @@ export function schemaOf(db: Database, { ledger }: DataPaths): number {
       `Cannot open ${ledger}: it is a SQLite database of another program`,
     );
   const version = appliedMigrations(db).at(-1)?.version ?? 0;
-  const known = migrations.at(-1)?.version ?? 0;
+  const known = allMigrations.at(-1)?.version ?? 0;
   if (version <= known) return version;
   throw new StoreOpenError(
     "newer-schema",

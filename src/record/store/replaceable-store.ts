@@ -7,7 +7,7 @@ export type LastingStore = Store & TablesReader;
 /** The store of a ledger that outlives its storage: while none is attached every call fails with `closed`. */
 export class ReplaceableStore {
   readonly store: LastingStore & IndexFile & CatalogFile;
-  #attached: LastingStore | undefined;
+  #attached: Required<LastingStore> | undefined;
 
   constructor() {
     const call = (name: keyof LastingStore, args: unknown[]): unknown => {
@@ -31,9 +31,9 @@ export class ReplaceableStore {
     });
   }
 
-  /** `query`, `writeIndex` and `changeCatalog` are called only on a server with a file. */
+  /** `query`, `writeIndex` and `changeCatalog` are called only on a server with a file, and so is `readRanges`. */
   attach(store: Store): void {
-    this.#attached = store as LastingStore;
+    this.#attached = store as Required<LastingStore>;
   }
 
   detach(): void {

@@ -76,6 +76,20 @@ export class SqliteReader {
     );
   }
 
+  readRanges(ranges: readonly ReadRange[], bytesMax: number): StoredEntry[][] {
+    return this.#inSnapshot("read entries of many logs", () => {
+      const pages: StoredEntry[][] = [];
+      let bytes = 0;
+      for (const range of ranges) {
+        const page = this.#file.entries.read(range);
+        pages.push(page);
+        for (const { wire } of page) bytes += wire.length;
+        if (bytes >= bytesMax) break;
+      }
+      return pages;
+    });
+  }
+
   /** The reads that `work` makes before it returns share one transaction, whose locks cost as much as a small read. */
   together<T>(work: () => T): T {
     return this.#reading("read", () => this.#inTransaction(work));

@@ -122,6 +122,7 @@ type Reads = Omit<Store, "head" | "newLog" | "commit" | "discard" | "erase" | "w
 export function readsOf(read: <T>(work: (reader: SqliteReader) => T) => Promise<T>): Reads {
   return {
     read: (range) => read((reader) => reader.read(range)),
+    readRanges: (ranges, bytesMax) => read((reader) => reader.readRanges(ranges, bytesMax)),
     readTogether: async (reads) =>
       await read((reader) => reader.together(() => Promise.all(reads.map((start) => start())))),
     findByIds: (log, ids) => read((reader) => reader.findByIds(log, ids)),

@@ -199,7 +199,9 @@ export class WriterClient {
         this.#onTroubles({ shortage: reply.shortage });
         break;
       case "no-room":
-        this.#settle(reply.call)?.reject(new NoRoomError(reply.action, reply.shortage, reply.fittingBytes));
+        this.#settle(reply.call)?.reject(
+          new NoRoomError(reply.action, reply.shortage, reply.fittingBytes, reply.figures),
+        );
         break;
       case "failed":
         this.#settle(reply.call)?.reject(new StoreError(reply.failure, reply.message));

@@ -66,6 +66,7 @@ export type WriterReply =
       readonly action: string;
       readonly fittingBytes: number;
       readonly shortage: string;
+      readonly figures: string | undefined;
     }
   /** Why the disk takes no appends; undefined once it does again. */
   | { readonly kind: "shortage"; readonly shortage: string | undefined }

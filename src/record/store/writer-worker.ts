@@ -151,7 +151,7 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
       });
       break;
     case "erase":
-      write(request.call, () => room.erase(request.steps, (piece) => writer.erase(piece)));
+      write(request.call, () => room.erase(request.steps, writer));
       break;
     case "write-index":
       write(request.call, () => {
@@ -223,8 +223,8 @@ function answering(room: DiskRoom, action: string, call: number, work: () => voi
 function fail(call: number, error: StoreError): void {
   if (error.failure === "unknown") throw error;
   if (error instanceof NoRoomError) {
-    const { action, shortage, fittingBytes } = error;
-    reply({ kind: "no-room", call, action, shortage, fittingBytes });
+    const { action, shortage, fittingBytes, figures } = error;
+    reply({ kind: "no-room", call, action, shortage, fittingBytes, figures });
   } else reply({ kind: "failed", call, failure: error.failure, message: error.message });
 }
 

@@ -167,8 +167,10 @@ test.skipIf(lacksChromium).each([
     );
     await first.page.evaluate(`localStorage.saved = ${JSON.stringify(saved)}`);
     await first.page.reload();
+    // From now on the continuation is stored, so another server finds it too.
+    await shows(first.page, half);
     await using second = await open(reader.url);
-    for (const { page } of [first, second]) await shows(page, half);
+    await shows(second.page, half);
 
     await reader.kill();
     await producer.say("2\n.");

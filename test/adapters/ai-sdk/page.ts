@@ -1,4 +1,4 @@
-// The script of a chat page: the block of docs/guide/ai-sdk.md in a React component, with tools and a few probes.
+// The script of a chat page: the block of docs/reference/ai-sdk-streams.md in a React component, with tools and a few probes.
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { bundled } from "./bundled.ts";
 
@@ -65,7 +65,7 @@ export function pageScript(): Promise<string> {
 }
 
 async function bundle(): Promise<string> {
-  const manual = await Bun.file(`${projectRoot}/docs/guide/ai-sdk.md`).text();
+  const manual = await Bun.file(`${projectRoot}/docs/reference/ai-sdk-streams.md`).text();
   const block = /```js\n([^]*?)```/.exec(manual.slice(manual.indexOf("## The page")))?.[1] ?? "";
   return await bundled(sourceWith(block));
 }

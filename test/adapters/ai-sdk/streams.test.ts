@@ -5,6 +5,7 @@ import { doneEvent, textOf } from "../../../src/adapters/ai-sdk/chunks.ts";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
 import { StreamLog } from "../../../src/adapters/ai-sdk/stream-log.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { firstToken } from "../../access/guarded-server.ts";
 import { codeBlocks } from "../../docs/code-blocks.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
@@ -17,7 +18,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const admin = createLedgerClient({
   url,
-  token: (await Bun.file(`${server.data}/admin.token`).text()).trim(),
+  token: await firstToken(server),
 });
 const tokenFor = async (...rights: string[]) =>
   (
@@ -280,7 +281,7 @@ test.skipIf(Bun.which("node") === null)("the example runs (needs node)", async (
 test("the guide's routes stream an answer, and replay it after a reload", async () => {
   using folder = temporaryDirectory();
   await linkPackages(folder.path);
-  const [block] = codeBlocks(await Bun.file(`${projectRoot}/docs/guide/ai-sdk.md`).text());
+  const [block] = codeBlocks(await Bun.file(`${projectRoot}/docs/reference/ai-sdk-streams.md`).text());
   const routes = block?.text.replace('{ url: "http://localhost:8080" }', JSON.stringify({ url, token }));
   const model = JSON.stringify(`${projectRoot}/examples/chat/scripted-model.mjs`);
   await Bun.write(`${folder.path}/routes.mjs`, `import { scriptedModel as model } from ${model};\n${routes}`);

@@ -8,7 +8,7 @@ import { startWithTokens } from "../../console/signed-in.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli, type Ran } from "../../conversations/erasing.ts";
 
-setDefaultTimeout(patienceMs);
+setDefaultTimeout(4 * patienceMs);
 const server = await startWithTokens();
 afterAll(() => server[Symbol.asyncDispose]());
 const { url, admin } = server;

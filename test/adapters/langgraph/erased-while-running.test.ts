@@ -9,6 +9,7 @@ import { createLedgerClient } from "../../../src/client/index.ts";
 import { markerLifetimeMs } from "../../../src/answers/erasure/late/marker.ts";
 import { lateContextId } from "../../../src/core/own-contexts.ts";
 import { dayMs } from "../../../src/core/time-text.ts";
+import { firstToken } from "../../access/guarded-server.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { patienceMs } from "../../support/until.ts";
 import { expireMarks, markPartsOf } from "../../conversations/expiring-marks.ts";
@@ -19,7 +20,7 @@ const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url
 const server = await startInProcessServer(workerUrl, { auth: "always" });
 afterAll(() => server[Symbol.asyncDispose]());
 afterEach(() => setSystemTime());
-const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const token = await firstToken(server);
 const client = createLedgerClient({ url: server.url, token });
 const newShop = (): Shop => new Shop(server.url, token);
 const staysOf = ({ stays }: Report): string[] => stays.map(({ context }) => context);

@@ -98,7 +98,7 @@ test("a cause alone replaces nothing, and a shared key alone is only a hint", as
   expect(await found(admin, { text: "oolong", current: true, newest: true })).toEqual(["likes@2", "likes@1"]);
 });
 
-test("a plain list marks the entries whose corrections it has passed", async () => {
+test("a plain list marks corrected entries", async () => {
   const [first, joke] = [await remember("list", "It is on alder."), await remember("list", "A parrot.")];
   await remember("list", "It is on birch.", { replaces: [first] });
   await remember("list", "No bird.", { replaces: [joke], retire: true });
@@ -111,6 +111,39 @@ test("a plain list marks the entries whose corrections it has passed", async () 
     "list@1 replaced by list@5",
   ]);
   expect(await recall({ context: "list", words: "alder" })).toEqual(["list@1 replaced by list@5"]);
+});
+
+test("an entry is marked however it is read, wherever its correction is", async () => {
+  const context = "reads";
+  const [day, bird] = [
+    await remember(context, "We deploy on Tuesdays.", { key: "day" }),
+    await remember(context, "A parrot.", { key: "bird" }),
+  ];
+  await remember("reads/other", "We deploy on Fridays.", { replaces: [day] });
+  await remember(context, "No bird.", { replaces: [bird], retire: true });
+  const [replaced, retired] = ["reads@1 replaced by reads/other@1", "reads@2 retired by reads@3"];
+  expect(await recall({ context, key: "bird", limit: 1 })).toEqual([retired]);
+  expect(await recall({ context, before: 3 })).toEqual([retired, replaced]);
+  expect(await recall({ context, from_start: true })).toEqual([replaced, retired, "reads@3"]);
+  expect(await recall({ context, sequence: 1 })).toEqual([replaced]);
+});
+
+test("a page that its marks make too large continues on the next", async () => {
+  const entries = Array.from({ length: 60 }, () => ({ key: "note", payload: "Old." }));
+  await admin.appendBatch("marked", entries);
+  const replaces = entries.map((_, at) => `marked@${at + 1}`);
+  const context = "m".repeat(900);
+  await remember(context, "New.", { replaces });
+  const seen: string[] = [];
+  for (let given: object | undefined = { context: "marked", from_start: true, limit: 200 }; given;) {
+    const answer = await call("recall", given);
+    expect(JSON.stringify(answer).length).toBeLessThan(limits.mcpAnswerBytesMax);
+    seen.push(
+      ...answer.entries.map(({ ref, replaced_by: by }) => (by === `${context}@1` ? ref : "unmarked")),
+    );
+    given = answer.next;
+  }
+  expect(seen).toEqual(replaces);
 });
 
 test("a retirement that is too large to be shown whole still retires", async () => {

@@ -11,7 +11,7 @@ import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { newSession } from "./sessions.ts";
 
-setDefaultTimeout(60_000);
+setDefaultTimeout(120_000);
 sdk.setTracingDisabled(true);
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());

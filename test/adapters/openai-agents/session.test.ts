@@ -22,7 +22,7 @@ import {
   type Session,
 } from "./sessions.ts";
 
-setDefaultTimeout(sizedLimitMs(60_000));
+setDefaultTimeout(sizedLimitMs(120_000));
 setTracingDisabled(true);
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());

@@ -20,6 +20,8 @@ export type SetUp = "a file" | "PostgreSQL" | "three nodes";
 
 /** Four events erase a person in each set-up, so every adapter has its turn. */
 const runsOfPerson = 3;
+/** An incomplete erasure and its repeat. On three nodes of a busy machine each can take minutes. */
+const erasuresMsMax = 600_000;
 const contextSettings = ["--retain", "--retain-idle"];
 
 export class Story {
@@ -225,7 +227,7 @@ export class Story {
   /** Repeats an erasure that was incomplete, as the manual asks. */
   async #eraseUntilComplete(person: Person): Promise<void> {
     const url = this.#anyUrl();
-    await until("the erasure is complete", () => this.#erase(person, url).then(() => true), outageMsMax);
+    await until("the erasure is complete", () => this.#erase(person, url).then(() => true), erasuresMsMax);
   }
 
   /** Looks at the store before the runs go on, because their adapters may erase too. */

@@ -17,7 +17,7 @@ import { type SetUp, Story } from "./story.ts";
 import { tracedApplications } from "./traces.ts";
 import { typeScriptAdapters } from "./typescript-adapters.ts";
 
-const limitMs = 1_200_000;
+const limitMs = 2_400_000;
 
 const lacksPython = (await findPython()) === undefined;
 

@@ -50,3 +50,21 @@ test("the reader waits while a context has a few batches queued", async () => {
   await sender.drain();
   expect(sender.present).toBe(10_000);
 });
+
+test("the reader waits while many whole conversations are queued", async () => {
+  const answer = Promise.withResolvers<number>();
+  const write = mock(() => answer.promise);
+  const sender = new BatchSender({ write, countOf: () => 2 }, new AbortController().signal, () => {});
+  const entry = { key: "k", payload: new Uint8Array(0), metadata: {}, idempotencyKey: "1" };
+  let line = 0;
+  const reading = (async () => {
+    for (; line < 10_000; line += 1)
+      await sender.push({ entry: { ...entry, contextId: `c${line >> 1}` }, line });
+  })();
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(line).toBeLessThanOrEqual(2000);
+  answer.resolve(0);
+  await reading;
+  await sender.drain();
+  expect([write.mock.calls.length, sender.present]).toEqual([5000, 10_000]);
+});

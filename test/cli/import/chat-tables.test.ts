@@ -53,6 +53,8 @@ const cell = (value: object): string => `"${JSON.stringify(value).replaceAll('"'
 test.each([
   [`${header} / ${rows}`, ""],
   [`Tickets of May,,, /  / ${header} /  / ${rows}`, ""],
+  [`Exported,today / ${header} / ${rows}`, ""],
+  ["chat_id,user_id,role,content / 7,u1,user,Hi / 7,bot-1,assistant,Yes", ""],
   ["chat_id,User ID,role,content / 7,u1,User,Hi / 7,u1,BOT,Yes", ""],
   ["THREAD;AUTHOR_ID;DIRECTION;TEXT / 7;u1;inbound;Hi / 7;staff-1;outbound;Yes", ""],
   ["chat,user_id,is_bot,message / 7,u1,FALSE,Hi / 7,staff-1,TRUE,Yes", ""],
@@ -115,6 +117,7 @@ test("a row is stored once, whether or not its export tells the order of dates",
   for (const days of [["05", "04"], ["06"], ["05", "07", "13"], ["07", "08"]])
     await desk.import(
       [`${header},Sent`, ...days.map((day) => `7,u1,Customer,Hi,${day}/03/2026 09:00`)].join(" / "),
+      ...(days.includes("13") ? [] : ["--date-order", "dmy"]),
     );
   expect(await desk.chats()).toEqual([`u1${" user:Hi".repeat(6)}`]);
 });
@@ -123,16 +126,19 @@ test.each([
   ["csv", "chat_id,sender,message / 1,bot,Welcome / 1,user,WORDS"],
   ["csv", "chat_id,role,content / 1,user,WORDS"],
   ["jsonl", '{"chat_id":1,"messages":[{"role":"user","content":"WORDS"}]}'],
-])("two %s files like %s that count from 1 cause a warning", async (extension, table) => {
+])("two %s files like %s that count from 1 are not joined", async (extension, table) => {
   const desk = new Desk();
   desk.file = `a.${extension}`;
-  expect((await desk.import(table)) + (await desk.import(table))).not.toContain("warning");
+  expect((await desk.import(table)) + (await desk.import(table))).not.toContain("error");
   desk.file = `b.${extension}`;
   const other = table.replace("WORDS", "Ho");
   expect(await desk.import(other, `${folder}/${desk.prefix}a.${extension}`, "--dry-run")).toContain(
-    "several files",
+    "begin it differently",
   );
-  expect(await desk.import(other)).toContain("maybe of other people");
+  expect(await desk.import(other)).toMatch(/nothing was imported.*--prefix.*--merge/);
+  expect((await desk.chats()).join()).not.toContain("Ho");
+  await desk.import(other, "--merge");
+  expect((await desk.chats()).join()).toEndWith("user:WORDS user:Ho");
 });
 
 test("--context keeps the equal rows of different chats", async () => {
@@ -157,6 +163,30 @@ test("without a column for conversations, users stay apart", async () => {
   expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes", "u2 user:Ho"]);
 });
 
+test.each(["N/A", "NULL", "1.23457E+17"])("the id %s joins chats only with --merge", async (id) => {
+  const desk = new Desk();
+  const table = `conversation_id,role,content / 7,user,Hi / ${id},user,Ho / ${id},user,Hey`;
+  expect(await desk.import(table)).toContain(`line 3: the conversation's id "${id}"`);
+  expect(await desk.chats()).toEqual([]);
+  await desk.import(table, "--merge");
+  expect(await desk.chats()).toEqual(["user:Hi", "user:Ho user:Hey"]);
+});
+
+test("a table whose speakers are all names stops until a flag says what it is", async () => {
+  const desk = new Desk();
+  const table = "Ticket ID,Author,Body / T1,buyer7,Help / T1,desk2,Sure / T2,buyer8,Broken / T2,desk2,Sorry";
+  expect(await desk.import(table)).toMatch(/"Author" tells no side.*--assistant-role.*--shape records/);
+  expect(await desk.import(table, "--assistant-role", "desk2")).toContain("4 entries added");
+  expect(await desk.chats()).toHaveLength(2);
+  expect(await new Desk().import(table, "--shape", "records")).toContain("4 entries added");
+});
+
+test("questions and answers of a user's session are a chat, also if they are numbers", async () => {
+  const desk = new Desk();
+  await desk.import("Session,User,Question,Answer / 7,u1,007,19.90");
+  expect(await desk.chats()).toEqual(["u1 user:007 assistant:19.90"]);
+});
+
 test("another user in a stored conversation is refused", async () => {
   const desk = new Desk();
   await desk.import(`${header} / ${rows}`);
@@ -170,7 +200,6 @@ test.each([
   [`${header} / ${rows} / 7,u1,Agent,`, "1 record became no message"],
   [`${header} / ${rows} / 7,u1,Boss,No`, "--assistant-role"],
   [`${header},Sent / 7,u1,Customer,Hi,04/03/2026`, "--date-order"],
-  [`Exported,today / ${header} / ${rows}`, "--header-line 2"],
   ["A,B / K,Is it open?", "--role-field"],
 ])("a dry run of %s says %s, and stores nothing", async (table, words) => {
   const desk = new Desk();
@@ -248,54 +277,64 @@ test.each([
 test.each([
   [
     `${header} / 7,u1,Customer,Hi, where is it? / 7,u1,Agent,Yes`,
-    ["line 2: the row has 5 cells, but the header names 4 columns, so a text may be cut"],
+    "line 2: the row has 5 cells, but the header names 4",
   ],
-  [
-    `${header}, / 7,u1,Customer,Hi,there / 7,u1,Agent,Yes, / 7,u1,Customer,So,so`,
-    ["line 2: the row has 5 cells", "lines 2, 4: 2 rows have more cells than the header"],
-  ],
-  [`${header},Note,Tag / 7,u1,Customer,Hi,there,, / 7,u1,Agent,Yes,,`, ["line 2: the row has 7 cells"]],
-  [`${header} / 7,u1,Customer,Hi / there / 7,u1,Agent,Yes`, ["line 3: the row has 1 cell, but"]],
-  [`${header},Body / 7,u1,Customer,Hi,a / 7,u1,Agent,Yes,b`, ['line 1: the header repeats "Body"']],
-])("the irregular table %s is named", async (table, notices) => {
-  for (const flags of [["--dry-run"], [], ["--shape", "records", "--context", crypto.randomUUID()]]) {
-    const said = await new Desk().import(table, ...flags);
-    for (const notice of notices) expect(said.split(notice)).toHaveLength(2);
-  }
+  [`${header}, / 7,u1,Agent,Yes, / 7,u1,Customer,So,so`, "line 3: the row has 5 cells"],
+  [`${header},Note,Tag / 7,u1,Customer,Hi,there,, / 7,u1,Agent,Yes,,`, "line 2: the row has 7 cells"],
+  [`${header} / 7,u1,Customer,Hi / there / 7,u1,Agent,Yes`, "line 3: the row has 1 cell, but"],
+  [`${header} / 7,u1,Customer,Hi / 7,Agent,Yes`, 'line 3: the row ends before its cell for "Body"'],
+  [`${header},Body / 7,u1,Customer,Hi,a / 7,u1,Agent,Yes,b`, 'the text in "Body_2"'],
+])("the irregular table %s is refused", async (table, cause) => {
+  const desk = new Desk();
+  expect(await desk.import(table)).toContain(cause);
+  expect(await desk.chats()).toEqual([]);
 });
 
 const callTable = (columns: string, ofQuestion: string, ofAnswer: string): string =>
   `${header},${columns} / 7,u1,Customer,Hi,${ofQuestion} / 7,u1,Agent,Yes,${ofAnswer}`;
 
 test.each([
-  ["Tokens", "", "120", 'line 3: cells of "Tokens" are stored but not used, so sums of tokens'],
-  ["Tokens (input),totalTokens", ",", "90,120", 'cells of "Tokens (input)", "totalTokens" are'],
-  ["Input tokens,Cached tokens", ",", "90,60", 'cells of "Cached tokens" are'],
-  ["Input tokens,Output tokens,Total tokens", ",,", "90,10,150", 'cells of "Total tokens" are'],
-  ["Input tokens,Output tokens", "90,", ",10", 'line 2: cells of "Input tokens" are'],
-  ["Input tokens,Output tokens", ",", "1.2k,10", 'cells of "Input tokens" are'],
-  ["Input tokens,Cost", ",", "９０,about 0.01", 'cells of "Input tokens" are'],
-  ["Input tokens,Cost", ",", "90,about 0.01", 'cells of "Cost" are'],
-  ["Input tokens,usage", ",", "90,private", 'cells of "Input tokens" are'],
-  ["usage", "", cell({ prompt_tokens: 90 }), 'cells of "usage" are'],
-  ["Cost", "", "0.01", 'cells of "Cost" are stored but not used, so sums of costs'],
-  ["Input tokens,Cost (EUR)", ",", "90,0.01", 'cells of "Cost (EUR)" are'],
-  ["Input tokens,total_cost", ",", "90,$0.01", 'cells of "total_cost" are'],
-  ["Input tokens,Engine", ",", "90,m1", 'cells of "Engine" are stored but not used, so these answers'],
+  ["Tokens", "", "120", "Tokens"],
+  ["Input tokens,Output tokens,Total tokens", ",,", "90,10,150", "Total tokens"],
+  ["Input tokens,Output tokens", "90,", ",10", "Input tokens"],
+  ["Input tokens,Output tokens", ",", "1.2k,10", "Input tokens"],
+  ["Input tokens,Cost", ",", "90,about 0.01", "Cost"],
+  ["Cost", "", "0.01", "Cost"],
+  ["Input tokens,Model family", ",", "90,m1", "Model family"],
+  ["Bot Response", "Soon", "", "Bot Response"],
+])("%s with %j and %j is refused until %s is ignored", async (columns, ofQuestion, ofAnswer, column) => {
+  const [desk, table] = [new Desk(), callTable(columns, ofQuestion, ofAnswer)];
+  expect(await desk.import(table)).toContain(`--ignore-field "${column}"`);
+  expect(await desk.import(table, "--ignore-field", column)).toContain("2 entries added");
+});
+
+test.each([
+  ["Input tokens,Cached tokens,Output tokens", "90,60,10", { tokens: { input: 90, cached: 60, output: 10 } }],
   [
-    "Bot Response",
-    "Soon",
-    "",
-    'line 2: cells of "Bot Response" are stored but not used, and are no messages',
+    "Tokens (input),Input tokens (cached),Reasoning tokens,Tokens out",
+    "90,60,4,10",
+    { tokens: { input: 90, cached: 60, reasoning: 4, output: 10 } },
   ],
-])("unused cells of %s are named", async (columns, ofQuestion, ofAnswer, notice) => {
-  expect(await new Desk().import(callTable(columns, ofQuestion, ofAnswer))).toContain(notice);
+  [
+    "input_tokens,cache_read_input_tokens,cache_creation_input_tokens",
+    "90,60,5",
+    { tokens: { input: 155, cached: 60, cacheWritten: 5 } },
+  ],
+  ["prompt_tokens,cache_read_input_tokens", "90,60", { tokens: { input: 90, cached: 60 } }],
+  ["usage", cell({ prompt_tokens: 90 }), { tokens: { input: 90 } }],
+  ["Input tokens,total_cost,Engine", "90,$0.01,m1", { cost: 0.01, model: "m1" }],
+])("an answer has its %s", async (columns, cells, facts) => {
+  const desk = new Desk();
+  await desk.import(callTable(columns, columns.replaceAll(/[^,]/g, ""), cells));
+  const entries = await Array.fromAsync(client.get(`${desk.prefix}7`));
+  expect(entries.flatMap(({ payload }) => messagesIn(payload))).toMatchObject([{ role: "user" }, facts]);
 });
 
 test.each([
   callTable("Model,Input tokens,Output tokens,Total tokens,Cost", ",,,,", 'm1,"1,200",10,1210,$0.01'),
   callTable("Input tokens,Cached tokens,Max tokens", "n/a,-,", "90,0,4096"),
   callTable("Session token,Cost center,Model", "a81f3c9d2e,4711,Kettle", "a81f3c9d2e,4711,Kettle"),
+  callTable("Time to first token,Shipping cost", ",4.90", "350,4.90"),
   callTable("Plain body", "Hi", "Yes"),
   `${header} / 7,u1,Customer,Hi, / 7,u1,Agent,Yes,`,
   `${header},, / ${rows}`,

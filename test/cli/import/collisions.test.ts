@@ -152,7 +152,9 @@ test("an equal greeting is no sign of the same chat", async () => {
 test("a further user does not join a live chat that begins otherwise", async () => {
   const desk = new Desk();
   await desk.chat("7", "bo");
-  expect(await desk.import({ "a.csv": `${tickets}\n7,cy,Customer,Hi` })).toEqual(refusal("another user"));
+  expect(await desk.import({ "a.csv": `${tickets}\n7,cy,Customer,Hi` }, "--merge")).toEqual(
+    refusal("another user"),
+  );
 });
 
 test("a table is imported again, when it has grown, and in its next export", async () => {
@@ -161,7 +163,7 @@ test("a table is imported again, when it has grown, and in its next export", asy
   await desk.chat("7", "bo");
   const grown = `${tickets}\n7,cy,Customer,Mine too.`;
   for (const files of [{ "a.csv": tickets }, { "a.csv": grown }, { "b.csv": table("6,bo,Customer,Yes") }])
-    expect((await desk.import(files)).code).toBe(0);
+    expect((await desk.import(files, "--merge")).code).toBe(0);
   expect(await desk.sizes()).toEqual({ 6: 2, 7: 4 });
 });
 
@@ -182,21 +184,13 @@ test("a piped table is checked whole, and then stored whole", async () => {
   expect((await desk.pipe(tickets.replaceAll("\n7", "\n8"))).out).toStartWith("3 entries added");
 });
 
-test("a piped log stops before another user's conversation", async () => {
+test("a piped log is refused before another user's conversation", async () => {
   const desk = new Desk();
   await desk.chat("7", "ann");
   const { code, err } = await desk.pipe(lines({ ...parrot, chat_id: 7, user_id: "bo" }));
-  expect([code, err]).toEqual([1, expect.stringMatching(/has stopped.*another user.*--prefix/)]);
+  expect([code, err]).toEqual([1, expect.stringMatching(/nothing was imported.*another user.*--prefix/)]);
   expect((await desk.pipe(lines({ ...parrot, chat_id: 7 }))).code).toBe(0);
   expect(await desk.sizes()).toEqual({ 7: 2 });
-});
-
-test("a piped log that has stopped is not told to run again", async () => {
-  const desk = new Desk();
-  await desk.chat("7", "ann");
-  const own = Array.from({ length: 1500 }, (_, at) => ({ ...parrot, id: at, chat_id: 8, user_id: "bo" }));
-  const { err } = await desk.pipe(lines(...own, { ...parrot, chat_id: 7, user_id: "bo" }));
-  expect(err).toMatch(/stopped with \d+ entries added, 0 already present\n.*--prefix/s);
 });
 
 test("a dry run without a server says that it has not checked", async () => {

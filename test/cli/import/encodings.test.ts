@@ -80,19 +80,14 @@ describe("a byte that is not UTF-8, at the end of a long input,", () => {
     expect(await importer.payloads()).toEqual([]);
   });
 
-  test("stores nothing of JSON Lines if standard input is a file", async () => {
-    const importer = new Importer();
-    expect(await importer.stdin(jsonLines, true, "--context", "c")).toEqual(refusal(rows + 1));
-    expect(await importer.payloads()).toEqual([]);
-  });
-
-  test("stops piped JSON Lines, which --encoding continues", async () => {
-    const importer = new Importer();
-    expect(await importer.stdin(jsonLines, false, "--context", "c")).toEqual(refusal(rows + 1));
-    const [, said] = await importer.stdin(jsonLines, false, "--context", "c", "--encoding", "windows-1252");
-    expect(said).toStartWith(`1 entry added, ${rows} already present`);
-    expect((await importer.payloads()).at(-1)).toBe('{"a":"é"}');
-  });
+  test.each([true, false])(
+    "stores nothing of JSON Lines from standard input that ends (a file: %p)",
+    async (isFile) => {
+      const importer = new Importer();
+      expect(await importer.stdin(jsonLines, isFile, "--context", "c")).toEqual(refusal(rows + 1));
+      expect(await importer.payloads()).toEqual([]);
+    },
+  );
 });
 
 test.each([
@@ -175,6 +170,20 @@ describe("a coding agent's transcript", () => {
     const importer = new Importer();
     expect(await importer.files({ [name]: bytes })).toEqual(refusal(line));
     expect(await importer.payloads()).toEqual([]);
+  });
+
+  test("in a code page does not hold up the others", async () => {
+    const importer = new Importer();
+    const files = { [name]: latin1(turn("a", "caf\xe9")), [name.replace("-work", "-home")]: turn("b", "да") };
+    expect(await importer.files(files)).toEqual(refusal(1));
+    expect(await importer.payloads()).toEqual([turn("b", "да").trim()]);
+  });
+
+  test("in UTF-8 may have a damaged byte", async () => {
+    const importer = new Importer();
+    const bytes = Buffer.concat([Buffer.from(turn("a", "да")), latin1(turn("b", "x\xff"))]);
+    expect(await importer.files({ [name]: bytes })).toEqual([0, expect.stringContaining("line 2: damaged")]);
+    expect(await importer.payloads()).toEqual([turn("a", "да").trim(), turn("b", "x\ufffd").trim()]);
   });
 
   test("may have lines that were cut within a character", async () => {

@@ -141,10 +141,26 @@ test("rows that were erased as records do not come back as messages", async () =
   expect(await importTable(`${header} / ${rows}`, flags)).toContain("\n1 entry added");
 });
 
-test.each([
-  ["append:*", "chat_id,role,content,time / T-9,bot,Yes,2026-05-02 / T-9,user,Hi,2026-05-01"],
-  ["append:shop read:shop", "ticket,sender,body / T-9,customer,Hi / T-9,agent,Yes"],
-])("a token with only %s stores the rows of a chat table as they are", async (scopes, table) => {
-  const { token } = await client.access.issue("importer", scopes.split(" "));
+test("a token that may only append stores a table of messages as it is", async () => {
+  const { token } = await client.access.issue("importer", ["append:*"]);
+  const table = "chat_id,role,content,time / T-9,bot,Yes,2026-05-02 / T-9,user,Hi,2026-05-01";
   expect(await importTable(table, "--source shop", token)).toMatch(/as they are.*\n2 entries added/s);
 });
+
+test.each([
+  ["append:shop read:shop", "shop"],
+  ["append:*", "kiosk"],
+])(
+  "a token with only %s puts all chats of a table into one context only if asked to",
+  async (scopes, source) => {
+    const { token } = await client.access.issue("importer", scopes.split(" "));
+    const table = "ticket,sender,body / T-10,customer,Hi / T-11,agent,Yes";
+    expect(await importTable(table, `--source ${source}`, token)).toMatch(
+      /the token may not .* or --shape records/,
+    );
+    expect(await client.last(source)).toEqual([]);
+    expect(await importTable(table, `--source ${source} --shape records`, token)).toContain(
+      "2 entries added",
+    );
+  },
+);

@@ -120,8 +120,10 @@ describe("CSV", () => {
           const written = (text: string): string =>
             text.includes(delimiter) || /["\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
           const lines = [["a", "b"], ...table].map((row) => row.map(written).join(delimiter));
-          // A record may also have a notice, as for a decimal comma or for text above numbers.
-          expect(await Array.fromAsync(reader(bytesOf(lines.join(end)), {}, size))).toMatchObject(
+          // Text above numbers would look like a second row of the header. A record may also have a notice.
+          expect(
+            await Array.fromAsync(reader(bytesOf(lines.join(end)), { headerRows: 1 }, size)),
+          ).toMatchObject(
             table.map(([a, b], at) => ({
               isRow: true,
               line:
@@ -160,7 +162,24 @@ describe("CSV", () => {
   test.each<[string | Buffer, ImportOptions, object[]]>([
     ["sep=;\r\na,b;c\r\n007;1,5\r\n", {}, [{ "a,b": "007", c: "1,5" }]],
     ["Price, net, EUR;n\n1;2\n", {}, [{ "Price, net, EUR": "1", n: "2" }]],
-    ["\na,b\n\n,\n1\n1,2,3,\n", {}, [{ a: "1" }, { a: "1", b: "2", column_3: "3" }]],
+    ["\na,b\n\n,\n1,2,\n", {}, [{ a: "1", b: "2" }]],
+    [
+      "a,b,c\n1,x,y\n2,z\n",
+      {},
+      [
+        { a: "1", b: "x", c: "y" },
+        { a: "2", b: "z" },
+      ],
+    ],
+    ["1\n1,2\n", { headerLine: 0 }, [{ column_1: "1" }, { column_1: "1", column_2: "2" }]],
+    ...["Report", "Report;", "Report, May", '"Report\nof May"', "Report\nFrom;\n", "Made;today;\n"].map(
+      (title): [string, ImportOptions, object[]] => [
+        `${title}\na;b;c\n1;x;y\n`,
+        {},
+        [{ a: "1", b: "x", c: "y" }],
+      ],
+    ),
+    ["Made,today\na,b,c\nx,1,y\n", {}, [{ a: "x", b: "1", c: "y" }]],
     ["a,a,,a_2, b \n1,2,3,4,5\n", {}, [{ a: "1", a_3: "2", column_3: "3", a_2: "4", b: "5" }]],
     ['a,b\n5" disk,"""x"""\n', {}, [{ a: '5" disk', b: '"x"' }]],
     [
@@ -210,6 +229,23 @@ describe("CSV", () => {
   });
 });
 
+test.each([
+  ["a,b\nx,1\ny,2\nTotal,3", [4]],
+  ['a,b\nx,"$1,200.10"\ny,(0.10)\nGrand Total:,"$1,200.00"', [4]],
+  ["a;b\nx;1.200,5\ny;2\nSumme;1.202,5", [4]],
+  ["a,b\nx,1\nx,2\nx Total,3\ny,4\nSubtotal,4\nTotal,7", [4, 6, 7]],
+  ["a,b,c\nx,1,5\ny,2,6\n,3,11", [4]],
+  ["a,b,c\nx,p,q\ny,p,q\nTotal,2,", [4]],
+  ["a,b\nx,1\na,b\ny,2", [3]],
+  ["a,b,c\nx,Rome,1\nTotal,Paris,1", []],
+  ["a,b\nx,1\ny,2\nTotal (2 orders),3", [4]],
+  ["a,Sales\nx,1\ny,2\nTotal sales:,3", [4]],
+  ["a,b\nx,1\ny,2\nTotal Energy,4\nz,7", []],
+])("the totals and repeated headers of %j are in the lines %j", async (text, lines) => {
+  const records = await Array.fromAsync(reader(text));
+  expect(records.filter(({ isLeftOut }) => isLeftOut).map(({ line }) => line)).toEqual(lines);
+});
+
 test.each<[string | Buffer, number, number, string]>([
   ['{"a":1}\n{"a":1\n{"a":2}\n', 1, 2, "expected a comma or }"],
   ['{"a":1}\n\n{"a":"x\n', 1, 3, "expected the end of the string"],
@@ -220,11 +256,18 @@ test.each<[string | Buffer, number, number, string]>([
   ['a,b\r\n"1\r\n2",3\r\n"4,5\r\n', 1, 4, "never closed"],
   ['a,b\n1,2\n"3,4\n"5",6\n', 1, 3, "after its closing quote"],
   ['a,b\n1,2\n1, "x, y"\n', 1, 3, "a space before its opening quote"],
-  ["a;b\nx;1.250\ny;12,5\n", 0, 2, "--decimal comma"],
-  [`a;b\nx;1.250\n${"y;1\n".repeat(50)}z;0,5\n`, 0, 2, "--decimal comma"],
+  ["a,b\n1,x\n2,y,z\n", 1, 3, "put quotes around a cell that has"],
+  ["name,city\n1,al,Rome\n2,bo,Oslo\n", 0, 2, "or name each column"],
+  ["a,b,c\n1,x,y\n2,z\nz,y\n", 2, 4, "a line break"],
+  ["a,b\n1,x\ny\n", 1, 3, "a line break"],
+  ["a,b,c,d\n1,x,5,y\n2,5,y\n", 1, 3, "add the missing cells"],
+  ["a,b\nx,1\ny,2\nTotal,4\n", 2, 4, "--shape records"],
+  ["a,b\nx,1\ny,2\nTotal Wine,3\n", 2, 4, "may be a total or a record"],
+  ["a,b\nx,1\ny,2\nColgate Total,3\nz,4\n", 2, 4, "may be a total or a record"],
+  ["a,b\nx,kg\ny,1\n", 0, 2, "--header-rows 1"],
   ["Item,Size,\n,Width,Height\nfern,1,2\n", 0, 2, "--header-rows 2"],
   ["item,weight\n,kg\nfern,1\n", 0, 2, "--header-rows 2"],
-  ["Report\na;b\n1;2\n", 0, 2, "--header-line"],
+  ["name\nDoe,Al\nRoe,Bo\n", 0, 2, "--header-line"],
   ["PK\x03\x04\x14\0\0\0", 0, 1, "save a workbook as CSV"],
 ])("fault %# names its line, after the records before it", async (input, before, line, cause) => {
   let count = 0;

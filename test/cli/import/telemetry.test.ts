@@ -118,8 +118,25 @@ test.each<[string, object[][]]>([
   );
 });
 
-test("Langfuse's traces alone are a chat, and a bad row is named after the others are stored", async () => {
+test("Langfuse's traces alone are a chat, and a bad row is named before any is stored", async () => {
   const told = await importRows("traces.jsonl", [...traces, { ...traces[0], timestamp: "soon" }]);
   expect(told).toContain('line 3: timestamp "soon"');
+  expect(await importRows("traces.jsonl", traces)).toContain("2 entries added");
   expect(await textsOf("otel/langfuse/s")).toBe(chat);
+});
+
+test("a table of Langfuse that a spreadsheet has saved keeps its tokens and costs", async () => {
+  const table = (cost: string): string =>
+    [
+      "Id;Trace Id;Type;Start Time;Session Id;Input;Output;Input Usage;Total Cost",
+      `o;sheet;GENERATION;2026-01-01T10:00:00Z;sheet;Hi;Yes;1.200;${cost}`,
+      "Total;;;;;;;1.200;",
+    ].join("\n");
+  await Bun.write(`${folder}/sheet.csv`, table("about 1"));
+  expect(await cli("import", `${folder}/sheet.csv`)).toContain('line 2: totalCost "about 1"');
+  await Bun.write(`${folder}/sheet.csv`, table("0,25"));
+  await cli("import", `${folder}/sheet.csv`, "--prefix", "sheet/");
+  const dumped = await cli("dump", "sheet/*", "--key", "span");
+  for (const amount of [{ input: 1200 }, { total: 0.25 }])
+    expect(dumped).toContain(JSON.stringify(JSON.stringify(amount)));
 });

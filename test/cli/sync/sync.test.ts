@@ -187,6 +187,20 @@ test("an exclusion covers other agents, worktrees and a later change of folder",
   expect((await home.run(["sync"])).stderr).toContain("nothing is stored");
 });
 
+test("import leaves out the projects that a hook excludes, with their subagents", async () => {
+  using home = new AgentHome(server.url);
+  const [open, secret] = [home.chat().say("one"), home.chat("clients/a").say("private")];
+  write(secret.path.replace(".jsonl", "/subagents/agent-a1.jsonl"), home.chat().lines("task").join(""));
+  const { stdout: setting } = await home.run(["hook", "--print-config", "--exclude=~/clients"]);
+  write(`${home.path}/.claude/settings.json`, setting);
+  const summary = await summaryOf(home, "import", ".claude/projects");
+  expect(summary).toMatchObject({ code: 0, added: 1 });
+  expect(summary["stderr"]).toContain("2 transcripts are skipped because a hook's --exclude");
+  expect(await summaryOf(home, "import", secret.path)).toMatchObject({ code: 0, added: 0 });
+  expect(await storedTexts(client, open.context)).toEqual(["one"]);
+  expect(await storedTexts(client, secret.context)).toEqual([]);
+});
+
 test("a killed sync is continued, also beside a hook", async () => {
   using home = new AgentHome(server.url);
   const texts = numbered(300, 4000);

@@ -52,7 +52,7 @@ export class CatalogNode {
     this.source = new ClusterCatalog({
       cluster: {
         ...parts,
-        view: { ...view, roster },
+        view: { ...view, roster, placedAmong: (nodeId) => view.placedAmong(nodeId) },
         clock: { ...clock, after: (delayMs, ring) => clock.after(delayMs / 500, ring) },
       },
       local,

@@ -247,6 +247,24 @@ test("a node with another history is followed from its start, and one that is go
   expect(await outsider.seed()).toBe(seed);
 });
 
+test.each([false, true])(
+  "a node that is silent while another goes keeps the catalog, unless it goes too before it answers: %p",
+  async (goesToo) => {
+    using cluster = new CatalogCluster();
+    const { second, third, outsider } = await cluster.begin();
+    const seed = await outsider.seed();
+    second.kill();
+    cluster.gone.add(third.nodeId);
+    await outsider.users();
+    expect(await outsider.seed()).toBe(seed);
+    if (!goesToo) cluster.world.heal();
+    await outsider.users();
+    cluster.gone.add(second.nodeId);
+    await outsider.users();
+    expect((await outsider.seed()) === seed).toBe(!goesToo);
+  },
+);
+
 test("rows do not outlive the only node that had their entries", async () => {
   using cluster = new CatalogCluster({ replicas: 1, writeCopies: "majority" });
   const { leader, outsider } = await cluster.begin();

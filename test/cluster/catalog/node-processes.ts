@@ -11,7 +11,7 @@ import {
   type ServerProcessOptions,
   startServerProcess,
 } from "../../support/server-process.ts";
-import { until } from "../../support/until.ts";
+import { patienceMs, until } from "../../support/until.ts";
 
 export interface NodeProcess extends ServerProcess {
   readonly client: LedgerClient;
@@ -32,11 +32,16 @@ export function startNode(
   return startAlone({ ...options, flags: [...gossip, ...(options.flags ?? [])] });
 }
 
-export async function untilBalanced(nodes: readonly NodeProcess[]): Promise<void> {
+/** A round of moves that fails is repeated only after 15 s. */
+const balancedMsMax = 4 * patienceMs;
+
+export async function untilBalanced(nodes: readonly ServerProcess[]): Promise<void> {
   for (const { url } of nodes)
-    await until("all contexts are on their nodes", async () => {
-      return (await scrape(url)).value("converge_ledger_members_placed") === nodes.length;
-    });
+    await until(
+      "all contexts are on their nodes",
+      async () => (await scrape(url)).value("converge_ledger_members_placed") === nodes.length,
+      balancedMsMax,
+    );
 }
 
 /** The user is in the text too. */
@@ -47,6 +52,6 @@ export async function say({ client }: NodeProcess, contextId: string, user: stri
 
 /** Returns the ids of all conversations, followed by the gaps of the answer. */
 export async function listed({ client }: NodeProcess): Promise<string[]> {
-  const { conversations, gaps } = await client.conversations();
+  const { conversations, gaps } = await client.conversations({ limit: Infinity });
   return [...conversations.map(({ id }) => id).toSorted(), ...gaps];
 }

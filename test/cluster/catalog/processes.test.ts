@@ -4,6 +4,7 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { releaseTest } from "../../support/release-tier.ts";
+import { scrape } from "../../support/scrape.ts";
 import { runExecutable } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
 import { listed, type NodeProcess, say, startAlone, startNode, untilBalanced } from "./node-processes.ts";
@@ -39,6 +40,39 @@ releaseTest("three nodes answer for a server that was alone, also while one hang
   );
   await b.kill();
   await until("it names its gap", async () => /b, c|node b/.test(String(await listed(a))));
+});
+
+test("nodes take each other's rows, and answer exactly while the reader of a chat hangs", async () => {
+  await using a = await startNode("a", undefined, {});
+  await using b = await startNode("b", a, {});
+  await using c = await startNode("c", a, {});
+  await untilBalanced([a, b, c]);
+  const ids: string[] = [];
+  const talk = async (): Promise<void> => {
+    for (let chats = 0; chats < 12; chats += 1) {
+      const id = `chats/${1000 + ids.length}`;
+      await say(a, id, "customer-1");
+      ids.push(id);
+    }
+  };
+  // A node that has been slow is left alone for a while.
+  await until("each node has taken rows", async () => {
+    await talk();
+    for (const node of [a, b, c])
+      await until("it has all", async () => String(await listed(node)) === String(ids));
+    const scrapes = await Promise.all([a, b, c].map(({ url }) => scrape(url)));
+    return scrapes.every((each) => each.value("converge_ledger_catalog_rows_taken_total") !== 0);
+  });
+
+  await talk();
+  c.signal("SIGSTOP");
+  let answer: string[] = [];
+  await until("the answer names no gap", async () => {
+    answer = await listed(a);
+    return answer.every((line) => ids.includes(line));
+  });
+  expect(answer).toEqual(ids);
+  await c.kill();
 });
 
 test("a node without a replica keeps nothing that was erased, and no rows outside the cluster", async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { readRow } from "../../../src/indexes/catalog/read-row.ts";
-import { fetchSmall, readSmallRows } from "../../../src/indexes/catalog/small-rows.ts";
+import { fetchSmall, joinSmall, readSmallRows } from "../../../src/indexes/catalog/small-rows.ts";
 import { input } from "../../support/ledger-world.ts";
 import { CatalogCluster } from "./catalog-cluster.ts";
 
@@ -19,6 +19,6 @@ test("a node reads a batch of small contexts whether it stores them or not", asy
     const small = await Promise.all(
       ids.map(async (id) => (await fetchSmall(call, id)) ?? expect.unreachable()),
     );
-    expect(await readSmallRows(call, small)).toEqual(expected);
+    expect(await readSmallRows(call, joinSmall(small))).toEqual(expected);
   }
 });

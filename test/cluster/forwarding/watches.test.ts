@@ -115,6 +115,24 @@ describe("a watch", () => {
     expect(sink.events).toEqual(["caught up 3", 4]);
   });
 
+  test("of new entries only leaves out older ones that its node's copy still lacks", async () => {
+    const world = await copied();
+    await append(world.node(1).local, "c");
+    const { sink } = await watching(world, 2, { from: { sequence: "latest" } });
+    await until("caught up", () => sink.events.length === 1);
+    expect(sink.events).toEqual(["caught up 4"]);
+    await append(world.node(1).local, "c");
+    await has(sink, 1);
+    expect(sink.events).toEqual(["caught up 4", 5]);
+  });
+
+  test.each([1, 2, 3])("of new entries only at node %d waits for a context to begin", async (number) => {
+    const world = new ClusterWorld({ nodes: 3, holders: 2 });
+    const { sink } = await watching(world, number, { from: { sequence: "latest" } });
+    await until("caught up", () => sink.events.length === 1);
+    expect(sink.events).toEqual(["caught up 0"]);
+  });
+
   test("of a key gets only entries with it", async () => {
     const world = await copied();
     await append(world.node(1).local, "c", { key: "other" });

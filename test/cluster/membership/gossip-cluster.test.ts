@@ -35,7 +35,13 @@ async function startNode(
     copiesWaitMs?: number;
   } = {},
 ) {
-  const world = { canWrite: true, keepsAlone: false, copiesLeft: 0, misfits: [] as JoinOutcome[] };
+  const world = {
+    canWrite: true,
+    keepsAlone: false,
+    copiesLeft: 0,
+    copiesWaitMs,
+    misfits: [] as JoinOutcome[],
+  };
   const own: ClusterSettings = { replicas: 3, writeCopies: "majority", ...settings };
   const nodeId = new Bun.CryptoHasher("md5").update(name).digest("hex");
   const cluster = new GossipCluster({
@@ -56,7 +62,9 @@ async function startNode(
     onChange: () => {},
     onMisfit: (outcome) => void world.misfits.push(outcome),
     copiesLeft: async (max = 100) => Math.min(max, world.copiesLeft),
-    copiesWaitMs,
+    get copiesWaitMs() {
+      return world.copiesWaitMs;
+    },
   });
   const child = await cluster.start(() => true);
   running.push(child);
@@ -324,7 +332,9 @@ test("a node that is to leave says so, and leaves once others have taken over wh
   await expect(b.cluster.leave(signal)).rejects.toEqual(refusal("no remaining node can take over"));
   for (const { cluster, address } of [a, b]) await cluster.join([address], signal);
   await until("it has changed its mind", () => seen() === undefined);
+  await until("both stay", () => a.cluster.members().every(({ tags }) => tags.isLeaving !== true));
 
+  a.world.copiesWaitMs = patienceMs;
   const leaving = a.cluster.leave(signal);
   await until("the other knows again", () => seen() === true);
   a.world.copiesLeft = 0;

@@ -133,8 +133,7 @@ describe("GossipDriver with Swim", () => {
       { address: addressOf(a), members: expect.any(Number), error: undefined },
     ]);
     await agree([a, b], { a: "alive", b: "alive" });
-    const before = a.driver.counters.packetsIn;
-    await until("probes", () => a.driver.counters.packetsIn > before + 4);
-    expect([a.view(), a.driver.counters.sendErrors]).toEqual([{ a: "alive", b: "alive" }, 0]);
+    await until("probes are answered", () => a.swim.node.counters.probesAnswered > 2);
+    expect(a.driver.counters.sendErrors).toBe(0);
   });
 });

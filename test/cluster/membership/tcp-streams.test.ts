@@ -195,12 +195,18 @@ describe("TcpStreams", () => {
   });
 
   test("that were closed are heard of no more", async () => {
-    const server = await open("127.0.0.1", { onBytes: (tcp, stream) => tcp.close(stream) });
+    let reads = 0;
+    const server = await open("127.0.0.1", {
+      onBytes: (tcp, stream) => {
+        reads += 1;
+        tcp.close(stream);
+      },
+    });
     const socket = dial(server);
     const more = setInterval(() => socket.write("more"), 1);
     socket.on("close", () => clearInterval(more));
     await closed(socket);
-    expect(server.received.get(-1)).toBeLessThan(10);
+    expect(reads).toBe(1);
     expect(server.events).toEqual(["-1 from 127.0.0.1"]);
   });
 

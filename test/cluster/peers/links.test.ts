@@ -132,7 +132,7 @@ describe("A node that cannot be reached", () => {
     });
     const addressOf = (id: string): string =>
       id === c.id ? c.address() : `127.0.0.1:${(dead.address() as AddressInfo).port}`;
-    const a = await startNode(2, { addressOf, timing: { handshakeMs: 300 } });
+    const a = await startNode(2, { addressOf, timing: { handshakeMs: 300 }, clock: steadyClock });
     const lost = failure(call(a, nodeId(9)));
     for (let index = 0; index < 20; index += 1) await call(a, c.id);
     const error = await within("the end of the handshake", lost);

@@ -6,7 +6,15 @@ import { Handshake } from "../../../src/cluster/peers/handshake.ts";
 import { encodeHello, peerMagic, peerProtocol } from "../../../src/cluster/peers/hello.ts";
 import { keyringOf } from "../../../src/cluster/swim/wire/keyring.ts";
 import { until } from "../../support/until.ts";
-import { closeLater, handlersOf, nodeId, startNode, type TestNode, testKey } from "./peer-pair.ts";
+import {
+  closeLater,
+  handlersOf,
+  nodeId,
+  startNode,
+  steadyClock,
+  type TestNode,
+  testKey,
+} from "./peer-pair.ts";
 
 const none = new Uint8Array(0);
 const echo = handlersOf({ forward: ({ body }: { body: Uint8Array }) => ({ body }) });
@@ -164,7 +172,7 @@ describe("Strangers", () => {
   });
 
   test("from all addresses have bounded room, for a bounded time", async () => {
-    const node = await startNode(3, { handlers: echo, timing: { handshakeMs: 500 } });
+    const node = await startNode(3, { handlers: echo, timing: { handshakeMs: 500 }, clock: steadyClock });
     const sockets = Array.from({ length: 100 }, (_, index) => dial(node, `127.0.1.${index + 1}`));
     for (const socket of sockets) socket.write(peerMagic);
     await until(

@@ -289,14 +289,10 @@ describe("a difference of two copies", () => {
     await node?.spoilRow(sequence, () => ({ contentHash: zeros }));
     for (const each of world.nodes) each.restart();
     await world.append(1);
-    await until(
-      "it was compared and mended",
-      async () => {
-        const rows = (await node?.rows()) ?? [];
-        return textOf(rows.slice(0, 300)) === before ? true : undefined;
-      },
-      10_000,
-    );
+    await until("it was compared and mended", async () => {
+      const rows = (await node?.rows()) ?? [];
+      return textOf(rows.slice(0, 300)) === before ? true : undefined;
+    });
     await world.equal();
     await nothingRewound(world);
   });

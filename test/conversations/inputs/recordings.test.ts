@@ -61,6 +61,7 @@ test.each(withoutContents)("%s: a span without contents says so", async (name) =
 
 /** Their records lack the requests; those of Groq have them only until a history has a tool call. */
 const withoutRequests = [
+  "adk-js",
   "bedrock+openllmetry+no-metrics",
   "claude-agent",
   "claude-agent+traces",

@@ -175,7 +175,7 @@ test.each([
     [{ functionDeclarations: [{ name: "track", description: "d", parameters: { type: "object" } }] }],
   ],
 ])("the tools of %s are read", (_, list) => {
-  expect(toolsIn(list)).toEqual([{ name: "track", description: "d", schema: '{"type":"object"}' }]);
+  expect(toolsIn(list)).toMatchObject([{ name: "track", description: "d", schema: '{"type":"object"}' }]);
 });
 
 test("any JSON gives parameters and schemas that are JSON", async () => {

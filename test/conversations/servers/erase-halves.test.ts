@@ -8,6 +8,7 @@ import { LinkStore } from "../../../src/answers/erasure/links/link-store.ts";
 import { ServerErasurePort } from "../../../src/answers/erasure/server-port.ts";
 import { halvesContextId } from "../../../src/core/own-contexts.ts";
 import { refused } from "../../../src/core/reasons.ts";
+import { firstToken } from "../../access/guarded-server.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { casesOfTier, withRepeats } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
@@ -18,7 +19,7 @@ const workerUrl = new URL("../../../src/server/store-writer.ts", import.meta.url
 const server = await startInProcessServer(workerUrl, { auth: "always", index: ["none"] });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
-const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+const token = await firstToken(server);
 const client = createLedgerClient({ url, token });
 
 type Side = "stored" | "traced";

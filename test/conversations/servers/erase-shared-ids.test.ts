@@ -69,6 +69,12 @@ class Desk {
   ): Promise<ErasureReport> {
     return client.eraseUser(this.leaver, { allApplications: true, ...options });
   }
+
+  /** A list brings the catalog up to date first. Behind the chats of earlier tests, the report would have a further notice. */
+  async forgetAtRest(): Promise<ErasureReport> {
+    await client.conversations();
+    return await this.forget();
+  }
 }
 
 /** Returns `whole`, `gone` or `torn` for each list of spans. */
@@ -302,7 +308,7 @@ test("log records and feedback go with their user alone", async () => {
   await client.append(sessionFeedbackContext("otel/", desk.session), feedbackKey, {
     note: `${desk.service}kept`,
   });
-  const { notices } = await desk.forget();
+  const { notices } = await desk.forgetAtRest();
   expect(await entriesWith(client, `${desk.service}gone`)).toBe(0);
   expect(await entriesWith(client, `${desk.service}kept`)).toBe(5);
   expect(notices).toEqual([expect.stringContaining(`notes on the whole of ${desk.id} stay`)]);
@@ -314,7 +320,7 @@ test("a title may be any user's, so no user's list has it, and an erasure names 
   await desk.turn(desk.other, others);
   await client.setTitle(desk.id, "Whose pet");
   expect((await client.conversations({ user: desk.other })).conversations).toMatchObject([{ title: "" }]);
-  const { notices } = await desk.forget();
+  const { notices } = await desk.forgetAtRest();
   expect(notices).toEqual([expect.stringContaining(`the titles of ${desk.id} stay`)]);
 });
 

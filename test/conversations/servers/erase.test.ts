@@ -16,7 +16,7 @@ import { patienceMs, until } from "../../support/until.ts";
 import { traceContextOf, turnSpans } from "../customer-chats.ts";
 import { cli, entriesWith, eraseBesideNeighbours, store } from "../erasing.ts";
 
-setDefaultTimeout((isReleaseTier ? 120 : 4) * patienceMs);
+setDefaultTimeout((isReleaseTier ? 120 : 8) * patienceMs);
 
 test("no file has a word of an erased recording, and the others are whole", async () => {
   await using server = await startServerProcess();

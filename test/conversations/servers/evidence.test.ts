@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
+import { firstToken } from "../../access/guarded-server.ts";
 import { expectAccessible, lacksChromium, useChromium } from "../../console/browser.ts";
 import { choose } from "../../console/chat-menus.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
@@ -62,7 +63,7 @@ test("in a cluster, the reader needs the key of each node that has signed a part
 
 test("a part that the caller may not read stays out, and the file is incomplete", async () => {
   await using server = await startInProcessServer(workerUrl, { auth: "always" });
-  const token = (await Bun.file(`${server.data}/admin.token`).text()).trim();
+  const token = await firstToken(server);
   const admin = createLedgerClient({ url: server.url, token });
   await storeSession(admin, "session");
   const env = { CONVERGE_LEDGER_TOKEN: (await admin.access.issue("reader", ["read:session"])).token };

@@ -3,10 +3,10 @@
 import { expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { outcome } from "../../access/guarded-server.ts";
+import { untilJoined } from "../../cluster/support/healed.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { releaseTest } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { until } from "../../support/until.ts";
 import { traceContext } from "../erasing.ts";
 import { badRelease, expectBadInput, talk, traceCalls } from "../inputs/traced-calls.ts";
 
@@ -16,8 +16,7 @@ test("every node of a cluster gives an input, within the rights of a token", asy
   const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";
   await using second = await startServerProcess({ flags: [...flags, "--join", seed] });
   const [one, other] = [createLedgerClient({ url: first.url }), createLedgerClient({ url: second.url })];
-  for (const client of [one, other])
-    await until("both have joined", async () => (await client.membership.members()).members.length === 2);
+  await untilJoined([first.url, second.url]);
   const id = await traceCalls(first.url, "bad", badRelease());
   for (const client of [one, other]) await expectBadInput(client, id);
 

@@ -3,11 +3,11 @@
 import { expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { clientOf, startGuarded } from "../../access/guarded-server.ts";
+import { untilJoined } from "../../cluster/support/healed.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { releaseTest } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { until } from "../../support/until.ts";
 import {
   longChat,
   spanOfTurn,
@@ -72,10 +72,7 @@ releaseTest("so it is at every node of a cluster", async () => {
   await using first = await startServerProcess({ flags });
   const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";
   await using second = await startServerProcess({ flags: [...flags, "--join", seed] });
-  for (const { url } of [first, second]) {
-    const { membership } = createLedgerClient({ url });
-    await until("both have joined", async () => (await membership.members()).members.length === 2);
-  }
+  await untilJoined([first.url, second.url]);
   await eraseStaging(first.url, second.url);
 });
 

@@ -3,9 +3,11 @@
 import { expect, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { outcome } from "../../access/guarded-server.ts";
+import { untilJoined } from "../../cluster/support/healed.ts";
+import { expectProjectsApart } from "../../otel/project-turns.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { until } from "../../support/until.ts";
+import { expectRowsAddUp } from "../../usage/adding-up.ts";
 import { expectConversations, expectFilters, expectSenders, fillLedger } from "../listed-ledger.ts";
 
 test("every node of a cluster has all conversations, within the rights of a token", async () => {
@@ -14,8 +16,7 @@ test("every node of a cluster has all conversations, within the rights of a toke
   const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";
   await using second = await startServerProcess({ flags: [...flags, "--join", seed] });
   const [one, other] = [createLedgerClient({ url: first.url }), createLedgerClient({ url: second.url })];
-  for (const client of [one, other])
-    await until("both have joined", async () => (await client.membership.members()).members.length === 2);
+  await untilJoined([first.url, second.url]);
   await fillLedger(one, first.url);
   for (const client of [one, other]) await expectConversations(client);
 
@@ -39,6 +40,8 @@ test("every node of a cluster has all conversations, within the rights of a toke
   expect(await reader.countConversations()).toMatchObject({ all: { count: 2 }, agents: ["threads"] });
   await expectFilters(other);
   await expectSenders(other);
+  await expectRowsAddUp(other);
+  await expectProjectsApart(one, [first.url, second.url]);
 });
 
 test.skipIf(lacksPostgres)("a server on PostgreSQL has all conversations (needs postgres)", async () => {
@@ -49,4 +52,6 @@ test.skipIf(lacksPostgres)("a server on PostgreSQL has all conversations (needs 
   await expectConversations(client);
   await expectFilters(client);
   await expectSenders(client);
+  await expectRowsAddUp(client);
+  await expectProjectsApart(client, [server.url, server.url]);
 });

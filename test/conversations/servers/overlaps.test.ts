@@ -2,11 +2,11 @@
 
 import { expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { untilJoined } from "../../cluster/support/healed.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { until } from "../../support/until.ts";
 import { type Call, said, spanOf } from "../../usage/told-calls.ts";
 import { storedSpans, traceContext } from "../written-traces.ts";
 
@@ -55,10 +55,7 @@ test("so it is at every node of a cluster", async () => {
   await using first = await startServerProcess({ flags });
   const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";
   await using second = await startServerProcess({ flags: [...flags, "--join", seed] });
-  for (const { url } of [first, second]) {
-    const { membership } = createLedgerClient({ url });
-    await until("both have joined", async () => (await membership.members()).members.length === 2);
-  }
+  await untilJoined([first.url, second.url]);
   await eraseToldChat(first.url, second.url);
 });
 

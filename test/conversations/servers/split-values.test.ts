@@ -11,7 +11,7 @@ import { patienceMs } from "../../support/until.ts";
 import { cli, traceContext } from "../erasing.ts";
 import { sendSpan } from "../expiring-traces.ts";
 
-setDefaultTimeout(patienceMs);
+setDefaultTimeout(4 * patienceMs);
 const worker = new URL("../../../src/server/store-writer.ts", import.meta.url);
 // The tests lower limits, which only this thread sees.
 const server = await startInProcessServer(worker, { readingThreads: "0" });

@@ -2,6 +2,7 @@
 
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { untilJoined } from "../../cluster/support/healed.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
@@ -24,8 +25,9 @@ async function fill(server: ServerProcess, chats: number): Promise<void> {
     await sendSpan(server.url, { trace: `health${chat}` });
   }
   await sendLog(server.url, "quokkaword");
-  await sendSpan(server.url, { trace: "mixed", chat: "mixed", user: "user-1", word: "quokkaword" });
+  // The other service's span comes first, or the trace could expire whole before it.
   await sendSpan(server.url, { trace: "mixed", id: 2, parent: 1, service: "billing", word: "wombatword" });
+  await sendSpan(server.url, { trace: "mixed", chat: "mixed", user: "user-1", word: "quokkaword" });
 }
 
 async function expectExpiry(server: ServerProcess, chats: number): Promise<void> {
@@ -82,8 +84,7 @@ test("the nodes of a cluster apply the rule to contexts that only some of them h
   const first = await start("a");
   const join = ["--join", /gossip +(\S+) /.exec(first.stdout())?.[1] ?? ""];
   const nodes = [first, await start("b", ...join), await start("c", ...join)] as const;
-  for (const { url } of nodes)
-    await until("all have joined", async () => (await cli(url, ["status"])).out.includes("3 alive"));
+  await untilJoined(nodes.map(({ url }) => url));
   await fill(nodes[1], 3);
   await expectExpiry(nodes[2], 3);
 });

@@ -1,4 +1,4 @@
-/** A cluster equals its model after every step of a random life, and while a node is away. See docs/internals/working-day.md. */
+/** A cluster equals its model after every step of a random life, and while a node is away. */
 
 import { test } from "bun:test";
 import { current, lacksPrevious, needsPrevious, previous } from "../../released/previous/releases.ts";

@@ -6,11 +6,14 @@
 
 import { expect } from "bun:test";
 import { runExecutable, type ServerProcess } from "../../support/server-process.ts";
-import { within } from "../../support/until.ts";
+import { patienceMs, within } from "../../support/until.ts";
+
+/** A backup, a restore or a copy goes through all that a story has stored. */
+const commandMsMax = 6 * patienceMs;
 
 /** Returns what the command prints. Throws if it fails. */
 export async function runCommand(executable: string, args: readonly string[], cwd: string): Promise<string> {
-  const { code, stdout, stderr } = await runExecutable(args, { executable, cwd });
+  const { code, stdout, stderr } = await runExecutable(args, { executable, cwd }, commandMsMax);
   if (code !== 0) throw new Error(`converge-ledger ${args.join(" ")} has ended with ${code}:\n${stderr}`);
   return stdout;
 }

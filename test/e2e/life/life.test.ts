@@ -1,4 +1,4 @@
-/** A ledger equals its model after every step of a random life. See docs/internals/working-day.md. */
+/** A ledger equals its model after every step of a random life. */
 
 import { expect, test } from "bun:test";
 import { builtRelease } from "../../released/previous/built-release.ts";

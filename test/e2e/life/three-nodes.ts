@@ -78,6 +78,12 @@ export class ThreeNodes implements Deployment {
     }
   }
 
+  /** Returns the data directories. */
+  async stop(): Promise<string[]> {
+    for (const { servers } of this.#machines) await stopCleanly(servers.at(-1));
+    return this.#machines.map(({ data }) => data);
+  }
+
   async backUp(): Promise<void> {
     await this.#run(["backup", "backup", "--url", this.url]);
     await this.#run(["backup", "verify", "backup", "--url", this.url]);

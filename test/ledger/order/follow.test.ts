@@ -277,7 +277,7 @@ test("the lag of a cursor counts the entries of its prefix that follow, and has 
   const { ledger, clock } = ledgerWorld();
   await append(ledger, "a");
   const { cursor } = await caughtUp(ledger, { prefix: "a" });
-  expect(await ledger.lag({ prefix: "a", cursor })).toEqual({
+  expect(await ledger.lag({ prefix: "a", cursor })).toMatchObject({
     entries: 0,
     isLowerBound: false,
     oldestAtNs: undefined,
@@ -286,7 +286,8 @@ test("the lag of a cursor counts the entries of its prefix that follow, and has 
   const { appendedAtNs } = await append(ledger, "a");
   await clock.advance(5);
   for (const contextId of ["b", "a2", "a"]) await append(ledger, contextId);
-  expect(await ledger.lag({ prefix: "a", cursor })).toEqual({
+  expect(await ledger.lag({ prefix: "a", cursor })).toMatchObject({
+    first: { contextId: "a", sequence: 2 },
     entries: 3,
     isLowerBound: false,
     oldestAtNs: appendedAtNs,

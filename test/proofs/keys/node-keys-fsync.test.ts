@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeKeyFile } from "../../../src/record/proofs/keys/node-keys.ts";
-
-const canTrace = process.platform === "linux" && canStrace();
+import { canTrace, completedCalls } from "../../support/strace.ts";
 
 test.skipIf(!canTrace)(
   "a key file is on disk before it gets its name, and its name before anybody hears of it (needs strace)",
@@ -41,7 +40,7 @@ async function stepsOf(directory: string): Promise<string[]> {
   ];
   const child = Bun.spawn(command, { stdout: "ignore", stderr: "inherit" });
   expect(await child.exited).toBe(0);
-  const lines = (await Bun.file(trace).text()).split("\n").map((line) => line.replace(/^\d+ +/, ""));
+  const lines = completedCalls(await Bun.file(trace).text());
   rmSync(trace);
 
   const names = new Map<string, string>();
@@ -63,10 +62,4 @@ async function stepsOf(directory: string): Promise<string[]> {
 function nameOf(path: string, directory: string): string {
   if (path === directory) return "directory";
   return path.startsWith(join(directory, nodeKeyFile)) && path.endsWith(".new") ? "new" : "";
-}
-
-/** strace may be installed and forbidden. */
-function canStrace(): boolean {
-  if (Bun.which("strace") === null) return false;
-  return Bun.spawnSync(["strace", "-o", "/dev/null", "true"], { stdout: "ignore", stderr: "ignore" }).success;
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { asObject, type JsonObject } from "../../../src/core/json-values.ts";
+import { asObject, isJsonObject, type JsonObject } from "../../../src/core/json-values.ts";
 import { type Change, changedRecords, changedValues, type Contexts } from "./records.ts";
 
 export const toolPrefix = "shop_tools.";
@@ -70,6 +70,28 @@ export function withSpelling(contexts: Contexts, spelling: Spelling): Contexts {
       return [count === undefined ? name : spelling[count], value];
     }),
   );
+}
+
+const responseSpellings: Readonly<Record<string, string>> = {
+  prompt_tokens: "promptTokens",
+  completion_tokens: "completionTokens",
+  total_tokens: "totalTokens",
+  prompt_tokens_details: "promptTokensDetails",
+  completion_tokens_details: "completionTokensDetails",
+  cached_tokens: "cacheHitTokens",
+  reasoning_tokens: "thinkingTokens",
+};
+
+/** Renames the members of each usage in OpenAI's form that a recorded response has. */
+export function withResponseSpelling(contexts: Contexts): Contexts {
+  const renamed = (usage: unknown): unknown =>
+    isJsonObject(usage)
+      ? Object.fromEntries(
+          Object.entries(usage).map(([name, value]) => [responseSpellings[name] ?? name, renamed(value)]),
+        )
+      : usage;
+  const change = (value: unknown): unknown => ("prompt_tokens" in asObject(value) ? renamed(value) : value);
+  return changedRecords(contexts, (record) => asObject(changedValues(record, change)));
 }
 
 function changedAttributes(record: JsonObject, change: Change<[string, unknown]>): JsonObject {

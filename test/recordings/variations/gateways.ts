@@ -4,10 +4,13 @@
  * @module
  */
 
+import { create } from "@bufbuild/protobuf";
 import { asObject, type JsonObject } from "../../../src/core/json-values.ts";
+import { EntrySchema } from "../../../src/gen/converge/context/v1/context_pb.ts";
 import type { Conversation } from "../../../src/readers/conversation.ts";
-import { callsOf } from "../../../src/readers/formats/otel/calls.ts";
+import { type Call, callsOf } from "../../../src/readers/formats/otel/calls.ts";
 import type { SpanFacts } from "../../../src/readers/formats/otel/span-facts.ts";
+import { looksRandom } from "../../../src/readers/twins/step-marks.ts";
 import { changedEntries, changedRecords, type Contexts, recordOf, withRecord } from "./records.ts";
 
 const evidence = /message|token|usage/i;
@@ -28,11 +31,8 @@ export function withCopiedModel(contexts: Contexts, { spans = [] }: Conversation
 }
 
 /** Gives each call of an application a span of a second service within it. */
-export function withGateway(contexts: Contexts, { spans = [] }: Conversation): Contexts {
-  const calls = callsOf(spans).flatMap(([first, ...others]) => {
-    const isPlain = [first, ...others].every(({ half, agentEvent }) => (half ?? agentEvent) === undefined);
-    return first.kind === "llm" && isPlain ? first : [];
-  });
+export function withGateway(contexts: Contexts, original: Conversation): Contexts {
+  const calls = callsThroughGateway(original).map(([first]) => first);
   const repeated = new Map<unknown, SpanFacts>(calls.map((call) => [call.id, call]));
   return changedEntries(contexts, (entries) => {
     const added = entries.flatMap((entry) => {
@@ -43,6 +43,37 @@ export function withGateway(contexts: Contexts, { spans = [] }: Conversation): C
     const last = entries.at(-1)?.sequence ?? 0n;
     return [...entries, ...added.map((entry, at) => ({ ...entry, sequence: last + BigInt(at + 1) }))];
   });
+}
+
+/** Gives each call that has a random response id or has failed a trace of a second service, which lies within its time. */
+export function gatewayTracesOf(original: Conversation): Contexts {
+  const calls = callsThroughGateway(original).filter(
+    ([{ callId = "", isError }]) => isError || looksRandom(callId),
+  );
+  const traces = calls.map((layers) => {
+    const [call] = layers;
+    // A client's span may be around several attempts, of which this call is the last.
+    const { startNs } = layers.reduce((last, each) =>
+      each.startNs > last.startNs && each.startNs < call.endNs ? each : last,
+    );
+    const traceId = Bun.hash(call.traceId + call.id)
+      .toString(16)
+      .padStart(32, "0");
+    const within = { ...call, startNs: startNs + 1n, endNs: call.endNs - 1n, traceId };
+    const entry = create(EntrySchema, { key: "span", sequence: 1n });
+    return [
+      `otel/traces/${traceId}`,
+      [withRecord(entry, { ...gatewaySpanOf(within), parentSpanId: undefined })],
+    ] as const;
+  });
+  return new Map(traces);
+}
+
+function callsThroughGateway({ spans = [] }: Conversation): Call<SpanFacts>[] {
+  return callsOf(spans).filter(
+    (layers) =>
+      layers[0].kind === "llm" && layers.every(({ half, agentEvent }) => (half ?? agentEvent) === undefined),
+  );
 }
 
 function gatewaySpanOf({

@@ -20,13 +20,14 @@ export interface Reading {
   readonly notices: readonly string[];
 }
 
-/** `isPastLost` leaves out what was said before the first traced question. Only histories have that, so trimming deletes it. */
+/** `isPastLost` leaves out what was said and called before the first traced question. Only histories have that, so trimming deletes it. */
 export function readingOf(conversation: Conversation, isPastLost = false): Reading {
   const { messages, caveats } = conversation;
   const start = isPastLost
     ? messages.findIndex(({ role, fromHistory }) => role !== "system" && fromHistory === undefined)
     : 0;
-  const steps = stepsOf(conversation);
+  const past = new Set<Message | undefined>(messages.slice(0, Math.max(0, start)));
+  const steps = stepsOf(conversation).filter(({ request }) => !past.has(request));
   // Where no message names a tool, its span does.
   const bare = (line: string): string => line.replaceAll(toolPrefix, "");
   return {

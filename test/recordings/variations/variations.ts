@@ -6,7 +6,13 @@
 
 import type { Conversation } from "../../../src/readers/conversation.ts";
 import { guessedTokens } from "../../../src/readers/formats/otel/lack-caveats.ts";
-import { withDatedModel, withoutIds, withSpelling, withToolPrefix } from "./attributes.ts";
+import {
+  withDatedModel,
+  withoutIds,
+  withResponseSpelling,
+  withSpelling,
+  withToolPrefix,
+} from "./attributes.ts";
 import { withCopiedModel, withEmptyFailures, withGateway } from "./gateways.ts";
 import { trimmed, withGreeting } from "./histories.ts";
 import type { Contexts } from "./records.ts";
@@ -57,6 +63,7 @@ export const variations: readonly Variation[] = [
   { name: "the model's name on every span", changesMin: 90, vary: withCopiedModel },
   { name: "a gateway within each call", changesMin: 100, vary: withGateway },
   { name: "an empty output of a failed call", changesMin: 30, vary: withEmptyFailures },
+  { name: "other spellings of the counts within responses", changesMin: 20, vary: withResponseSpelling },
   {
     name: "counts in the words of OpenAI",
     changesMin: 100,

@@ -1,12 +1,13 @@
 // The previous release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
+import { bodyOf, type Exchange, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { contexts, entry, longSizes } from "../../../scripts/record-release/content.ts";
 import { append } from "../../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../../scripts/record-release/indexes.ts";
 import { recordLedger } from "../../../scripts/record-release/ledger.ts";
-import { type LedgerAnswers, topics } from "../../../scripts/record-release/recording.ts";
+import { type LedgerAnswers, type Topic, topics } from "../../../scripts/record-release/recording.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
+import { firstSharingRelease } from "../../../scripts/record-release/shared-values.ts";
 import { type MockEndpoint, startMockEndpoint } from "../../search/meaning/mock-endpoint.ts";
 import type { ServerProcess } from "../../support/server-process.ts";
 import { expectAnswers } from "../expectations.ts";
@@ -15,9 +16,15 @@ import { lostInRestore } from "../served-ledger.ts";
 import { current, previous } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
+/** 0.7.0 does not name the first entry of a consumer's lag. */
+function withoutFirst(exchanges: readonly Exchange[]): Exchange[] {
+  const text = JSON.stringify(exchanges, (name, value: unknown) => (name === "first" ? undefined : value));
+  return JSON.parse(text) as Exchange[];
+}
+
 describeWaysBack("a ledger", {
   async write({ data, storeFlags }, folder, backUp) {
-    await recordLedger(current, { folder, data, storeFlags, beforeLastStop: backUp });
+    await recordLedger(current, { folder, data, storeFlags, oldestReader: previous, beforeLastStop: backUp });
     return readJson(`${folder}/answers.json`) as LedgerAnswers;
   },
 
@@ -47,12 +54,13 @@ describeWaysBack("a ledger", {
     });
     afterAll(() => stack.disposeAsync());
 
-    const unanswered = isRestored ? lostInRestore : [];
+    const unanswered: Topic[] = isRestored ? [...lostInRestore] : [];
+    if (!previous.isAtLeast(firstSharingRelease)) unanswered.push("shared values");
     for (const topic of topics.filter((each) => !unanswered.includes(each)))
       test(`it answers as this checkout did: ${topic}`, async () => {
         const exchanges = ledger().written.exchanges[topic] ?? [];
         expect(exchanges).not.toBeEmpty();
-        await expectAnswers(target, exchanges);
+        await expectAnswers(target, topic === "consumers" ? withoutFirst(exchanges) : exchanges);
       });
 
     if (!isRestored)

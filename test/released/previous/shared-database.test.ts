@@ -6,7 +6,10 @@ import { listed, type NodeProcess, say, startAlone } from "../../cluster/catalog
 import { takeoverPatienceMs, untilInCatalog, untilShared } from "../../postgres/sharing-servers.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { noValues, valuesInDatabase } from "../../store/value-counts.ts";
+import { freePort } from "../../support/free-port.ts";
 import { patienceMs, until } from "../../support/until.ts";
+import { expectExactly, Load, patientClient } from "./load.ts";
 import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 async function untilAllFind(servers: readonly NodeProcess[], chats: readonly string[]): Promise<void> {
@@ -60,6 +63,42 @@ describe.skipIf(lacksPrevious)(`${previous.version} beside this checkout ${needs
         for (const server of [old, upgraded, downgraded])
           expect(server.stderr()).not.toContain('"level":"error"');
         for (const release of [previous, current]) await release.run(["verify", ...store]);
+      },
+      6 * patienceMs,
+    );
+
+    test(
+      "two servers are upgraded one by one under load, and share values when the last has stopped",
+      async () => {
+        using folder = temporaryDirectory();
+        const url = await postgres().newDatabase();
+        const keyFile = ["--key-file", `${folder.path}/node.key`];
+        await previous.run(["keygen", ...keyFile]);
+        await using started = new AsyncDisposableStack();
+        const serve = async ({ executable }: Release, httpPort: number): Promise<NodeProcess> =>
+          started.use(await startAlone({ executable, httpPort, flags: ["--store", url, ...keyFile] }));
+        const counts = () => valuesInDatabase((text) => postgres().sql(text, url));
+        const ports = [await freePort(), await freePort()];
+        const oldServers = await Array.fromAsync(ports, (port) => serve(previous, port));
+        const clients = oldServers.map((server) => patientClient(server.url));
+
+        await using load = new Load(clients, "up", { hasSpans: true });
+        const upgraded: NodeProcess[] = [];
+        for (const [at, old] of oldServers.entries()) {
+          await load.untilProgress();
+          if (upgraded.length > 0) expect(await counts()).toEqual(noValues);
+          await stop(old);
+          upgraded.push(await serve(current, ports[at] as number));
+        }
+        await load.untilProgress();
+        const acknowledged = await load.stop();
+
+        for (const client of clients) await expectExactly(client, acknowledged);
+        const { values, strays } = await counts();
+        expect({ isSharing: values > 0, strays }).toEqual({ isSharing: true, strays: 0 });
+        for (const server of [...oldServers, ...upgraded])
+          expect(server.stderr()).not.toContain('"level":"error"');
+        await current.run(["verify", "--store", url]);
       },
       6 * patienceMs,
     );

@@ -91,7 +91,8 @@ function describeBothWays<Written>(
     const storage = await emptyStorage(`${folder}/data`, folder);
     const backUp = async (server: Target): Promise<void> => {
       await current.run(["backup", `${folder}/backup`, "--key-file", storage.keyFile], server);
-      await Bun.write(`${folder}/removals.jsonl`, await current.run(["removals"], server));
+      // It refuses a list with kinds of lines that it does not know.
+      await Bun.write(`${folder}/removals.jsonl`, await previous.run(["removals"], server));
       await Bun.write(`${folder}/backup.vkey`, await current.run(["key"], server));
     };
     original = { storage, folder, written: await suite.write(storage, folder, backUp) };

@@ -13,6 +13,7 @@ import {
   raw,
   type RawFrame,
 } from "../../http2/raw-frames.ts";
+import { holdTimers } from "../../support/held-timers.ts";
 import { type InProcessServer, startInProcessServer } from "../../support/in-process-server.ts";
 import { frame } from "../../support/ledger-listeners.ts";
 import { scrape } from "../../support/scrape.ts";
@@ -49,6 +50,8 @@ test.each([
 ])("a stream that was on its way at a stop does not hold the stop up: %s", async (path, flags) => {
   await using running = await startInProcessServer(workerUrl, { drainMs: "600000" });
   const { socket, frames } = await silentClient(running);
+  // The second for calls on their way lasts until this one has arrived.
+  using timers = holdTimers(1000);
   const stopped = running.server.stop();
   await until("the first GOAWAY", () => frames().some(({ type }) => type === GOAWAY));
   const fields = {
@@ -64,6 +67,7 @@ test.each([
     frames().find((one) => one.type === HEADERS && (one.flags & END) !== 0);
   await until("the end of the stream", () => trailers() !== undefined);
   expect(trailers()?.payload.toString("latin1")).toMatch(/grpc-status.14/s);
+  timers.release();
   socket.destroy();
   await stopped;
 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { readFile } from "node:fs/promises";
 import { SilentConnections, unconfirmed } from "../../../src/api/rpc/http/vanished-clients.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
+import { until } from "../../support/until.ts";
 
 const port = 8080;
 /** Lines of /proc/net/tcp and tcp6: resting, sending again, asked in vain for room, another port, asked for a sign of life. */
@@ -54,9 +55,11 @@ test.skipIf(process.platform !== "linux")(
     await using server = await startListeners();
     const local = server.httpPort.toString(16).toUpperCase().padStart(4, "0");
     const open = await fetch(`http://127.0.0.1:${server.httpPort}/v1/contexts/c/watch`);
-    const connections = await readFile("/proc/self/net/tcp", "latin1");
-    const timer = new RegExp(`: 0100007F:${local} [0-9A-F:]+ 01 [0-9A-F:]+ (\\d\\d):`).exec(connections)?.[1];
+    const withKeepalive = new RegExp(`: 0100007F:${local} [0-9A-F:]+ 01 [0-9A-F:]+ 02:`);
+    // The table shows another timer until the client has confirmed the answer's first bytes.
+    await until("the keepalive timer runs", async () =>
+      withKeepalive.test(await readFile("/proc/self/net/tcp", "latin1")),
+    );
     await open.body?.cancel();
-    expect(timer).toBe("02");
   },
 );

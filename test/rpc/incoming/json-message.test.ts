@@ -60,8 +60,8 @@ describe("meantJson()", () => {
       value: { contextId: "c", metadata },
       ignored: ["_key", "idempotency"],
     });
-    expect(meantJson({ entries: [{}, { text: "hi" }] }, AppendBatchRequestSchema).ignored).toEqual([
-      "entries[1].text",
+    expect(meantJson({ entries: [{}, { note: "hi" }] }, AppendBatchRequestSchema).ignored).toEqual([
+      "entries[1].note",
     ]);
   });
 

@@ -42,6 +42,7 @@ serveEngine((readRows: ReadRows): IndexEngine => {
     find: () => Promise.reject(new RangeError("too far")),
     ranges: async () => undefined,
     histogram: async () => ({ counts: [], isCut: false }),
+    forgetTexts: async () => {},
     release: async () => {},
   };
 });

@@ -14,6 +14,8 @@ export class StoredSegments {
   readonly rows = new Map<number, Map<number, Uint8Array>>();
   readonly calls: (readonly RowAddress[])[] = [];
 
+  constructor(readonly idStep: number = 1) {}
+
   readonly readRows: ReadRows = async (_, addresses) => {
     this.calls.push(addresses);
     return addresses.map(({ segment, number }) => this.rows.get(segment)?.get(number)?.slice());
@@ -23,7 +25,7 @@ export class StoredSegments {
   store(built: BuiltSegment | undefined): SegmentInfo[] {
     if (built === undefined) return [];
     const { rows, ...summary } = built;
-    const id = this.rows.size + 1;
+    const id = this.idStep * (this.rows.size + 1);
     this.rows.set(id, new Map(rows.map(({ number, bytes }) => [number, bytes])));
     return [{ ...summary, id }];
   }

@@ -14,7 +14,15 @@ test.each([
   ['tea* -(milk\0 "sugar', ["tea", "milk", "sugar"]],
   ['?! ""', []],
 ])("the words of %j", (text, words) => {
-  expect(parseQueryText(text)).toEqual({ words, phrases: [], phraseWords: [], beginnings: [], splitIds: [] });
+  expect(parseQueryText(text)).toEqual({
+    words,
+    phrases: [],
+    phraseWords: [],
+    beginnings: [],
+    splitIds: [],
+    literals: [],
+    literalWords: [],
+  });
 });
 
 test.each(['"red wine"', "“red wine”", "„red wine“", "«red wine»", '5" glass "red wine" "of'])(

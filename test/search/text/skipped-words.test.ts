@@ -19,7 +19,7 @@ function termsOf(text: string, sought: readonly string[]): string[] {
 }
 
 function matchOf(text: string, query: QueryText, skippedInitials: number): unknown[] {
-  const match = new TextMatch(query, 20);
+  const match = new TextMatch(query, text, 20);
   visitWordsUntil(text, newWordCursor(skippedInitials), text.length, match.visit);
   return [[...match.words], match.stretchStart, match.stretchWords, match.phraseStart, match.lastWordStart];
 }

@@ -16,6 +16,11 @@ def optional_text(name: str, value: object) -> str:
     return "" if value is None else checked_text(name, value)
 
 
+def checked_prefix(value: object) -> str:
+    """For calls that read: a final star stands for any rest, as in scopes."""
+    return checked_text("prefix", value).removesuffix("*")
+
+
 def filter_text(name: str, value: object) -> str:
     """The server would take an empty filter for none, and answer with everything."""
     if value == "":

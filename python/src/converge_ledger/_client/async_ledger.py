@@ -2,6 +2,7 @@
 
 import asyncio
 import builtins
+import dataclasses
 import os
 import ssl
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
@@ -18,7 +19,15 @@ from .._wire.transport import Settings, Transport
 from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
-from .arguments import checked_flag, checked_number, checked_seconds, checked_text, filter_text, optional_text
+from .arguments import (
+    checked_flag,
+    checked_number,
+    checked_prefix,
+    checked_seconds,
+    checked_text,
+    filter_text,
+    optional_text,
+)
 from .attributes import (
     AttributeName,
     RegroupedTraces,
@@ -30,7 +39,7 @@ from .attributes import (
 )
 from .cause import Cause
 from .cause_graph import CauseGraph
-from .consume import Worker, consume
+from .consume import consume
 from .conversation_counts import ConversationCounts, count_conversations
 from .conversations import (
     ConversationSummary,
@@ -673,7 +682,7 @@ class AsyncLedger:
         on_erased: OnNotice | None = None,
     ) -> AsyncGenerator[FollowedEntry]:
         """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
-        position = PrefixPosition(prefix, key, after)
+        position = PrefixPosition(checked_prefix(prefix), key, after)
         return watch_all(
             self._transport, self._transport.lifetime, position, on_notice, on_erased or erasure_warnings()
         )
@@ -685,22 +694,34 @@ class AsyncLedger:
         *,
         prefix: str = "",
         key: str | None = None,
+        concurrency: int = 1,
+        share: tuple[int, int] | None = None,
         until_caught_up: bool = False,
         save_after: float = 1.0,
-        save_after_entries: int = 1000,
+        save_after_entries: int | None = None,
         on_notice: OnNotice | None = None,
         on_erased: OnNotice | None = None,
     ) -> None:
         """Like `watch_all`, but the ledger keeps the position under `name`, so a later call continues there.
 
-        The handler gets one entry at a time; after a crash some come again. The call ends with `close`, a
-        cancellation or the handler's exception, and saves its position first.
+        Up to `concurrency` handlers run at once, each for another context: as tasks, or with `Ledger` in threads.
+        One of several processes takes its `share` of the contexts, such as `(0, 4)`. After a crash some entries come
+        again. The call ends with `close`, a cancellation or the handler's exception, and saves its position first.
         """
-        seconds = checked_seconds("save_after", save_after)
-        entries = checked_number("save_after_entries", save_after_entries, least=1)
-        on_erased = on_erased or erasure_warnings()
-        worker = Worker(name, handler, prefix, key, until_caught_up, seconds, entries, on_notice, on_erased)
-        await consume(self._transport, worker)
+        await consume(
+            self._transport,
+            name,
+            handler,
+            prefix=prefix,
+            key=key,
+            concurrency=concurrency,
+            share=share,
+            until_caught_up=until_caught_up,
+            save_after=save_after,
+            save_after_entries=save_after_entries,
+            on_notice=on_notice,
+            on_erased=on_erased,
+        )
 
     def list_consumers(self) -> AsyncGenerator[consumers.Consumer]:
         """Yields consumers and their lags in the byte order of their names."""
@@ -711,7 +732,11 @@ class AsyncLedger:
         return await consumers.get_consumer(self._transport, name)
 
     async def save_consumer(self, name: str, cursor: str, *, prefix: str = "", key: str | None = None) -> None:
-        """Sets a position: a cursor of `watch_all`, "now" for the end of the ledger, or "" for its beginning."""
+        """Sets a position, at which a running `consume` continues too.
+
+        `cursor` is one of `watch_all`, "now" for the end of the ledger, "" for its beginning, a time such as "2h", or
+        "context@5" to pass the first waiting entry.
+        """
         await consumers.save_consumer(self._transport, name, prefix, key, cursor)
 
     async def delete_consumer(self, name: str) -> bool:
@@ -771,10 +796,19 @@ class AsyncLedger:
         return await verifier_keys(self._transport, context)
 
     async def erase(self, context: str, entries: erasure.ErasedEntries, *, reason: str = "") -> erasure.Erasure:
-        """Destroys the contents of one entry, a `range` or "all", and keeps their hashes. All readers see `reason`."""
-        erased = await erasure.erase(self._transport, context, entries, reason)
-        self._acknowledged.note(context, erased.record_sequence)
-        return erased
+        """Destroys the contents of one entry, a `range` or "all", and keeps their hashes. All readers see `reason`.
+
+        One entry goes with its parts, if the caller may read it.
+        """
+        ranges: Sequence[erasure.ErasedEntries] = [entries]
+        if isinstance(entries, int) and not isinstance(entries, bool) and entries >= 1:
+            ranges = await values.ranges_of_sequence(self._reader, context, entries)
+        pending: builtins.list[erasure.PendingNode] = []
+        for each in ranges:
+            erased = await erasure.erase(self._transport, context, each, reason)
+            self._acknowledged.note(context, erased.record_sequence)
+            pending += erased.pending
+        return dataclasses.replace(erased, pending=pending)
 
     async def erase_value(
         self, context: str, entry: Entry | Receipt | int, *, reason: str = ""

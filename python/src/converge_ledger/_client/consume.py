@@ -1,119 +1,89 @@
 """A worker that goes on after a crash: a watch of many contexts whose position the ledger keeps."""
 
-import contextlib
-import dataclasses
-import time
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from .._errors import LedgerError
-from .._runtime import resolved, sleep
-from .._wire.transport import Lifetime, Transport
-from .consumers import get_consumer, save_consumer
+from .._wire.transport import Transport
+from .arguments import checked_number, checked_prefix, checked_seconds, checked_text
+from .consumer_position import SaveRules
+from .consumers import get_consumer
 from .entry import FollowedEntry
-from .notice import Notice, OnNotice, deliver
-from .watch_all import PrefixPosition, follow
+from .notice import Notice, OnNotice, deliver, erasure_warnings, rationed_warnings
+from .worker_run import Worker, WorkerRun
 
-_LAST_SAVE_SECONDS = 5.0
-_SAVE_AGAIN_SECONDS = 0.25
-
-
-@dataclass(frozen=True, slots=True)
-class Worker:
-    name: str
-    handler: Callable[[FollowedEntry], object]
-    prefix: str
-    key: str | None
-    until_caught_up: bool
-    save_after: float
-    save_after_entries: int
-    on_notice: OnNotice | None
-    on_erased: OnNotice
+_SHARES_MAX = 50
 
 
-class _Progress:
-    """Decides when the position is saved: after a time, after a number of entries, and at the end."""
-
-    def __init__(self, transport: Transport, lifetime: Lifetime, worker: Worker, cursor: str) -> None:
-        self._transport = transport
-        self._lifetime = lifetime
-        self._worker = worker
-        self._cursor = self._saved = cursor
-        self._unsaved = 0
-        self._saved_at = time.monotonic()
-
-    async def advance(self, cursor: str, items: int) -> None:
-        self._cursor = cursor
-        self._unsaved += items
-        is_late = time.monotonic() - self._saved_at >= self._worker.save_after
-        if not is_late and self._unsaved < self._worker.save_after_entries:
-            return
-        # Like the watch, a save outlasts a server that is away.
-        while not self._lifetime.is_over:
-            try:
-                await self._save(self._transport)
-                return
-            except LedgerError as error:
-                if not error.transient and error.code != "DEADLINE_EXCEEDED":
-                    raise
-                await sleep(max(_SAVE_AGAIN_SECONDS, error.retry_after))
-
-    async def finish(self) -> None:
-        """Raises if the ledger does not take the last position within a few seconds."""
-        settings = self._transport.settings
-        policy = dataclasses.replace(settings.policy, timeout=_LAST_SAVE_SECONDS, wait_for_rate_limits=False)
-        try:
-            await self._save(Transport(dataclasses.replace(settings, policy=policy)))
-        finally:
-            # The save may have started the local memory of a client that was closed.
-            if self._lifetime.is_over:
-                settings.servers.close()
-
-    async def _save(self, transport: Transport) -> None:
-        if self._cursor != self._saved:
-            await save_consumer(transport, self._worker.name, self._worker.prefix, self._worker.key, self._cursor)
-            self._saved, self._unsaved, self._saved_at = self._cursor, 0, time.monotonic()
-
-
-async def consume(transport: Transport, worker: Worker) -> None:
-    if not callable(worker.handler):
+async def consume(
+    transport: Transport,
+    name: str,
+    handler: Callable[[FollowedEntry], object],
+    *,
+    prefix: str,
+    key: str | None,
+    concurrency: int,
+    share: tuple[int, int] | None,
+    until_caught_up: bool,
+    save_after: float,
+    save_after_entries: int | None,
+    on_notice: OnNotice | None,
+    on_erased: OnNotice | None,
+) -> None:
+    if not callable(handler):
         raise TypeError("the handler is no function: call consume(name, handler, prefix=...)")
+    name = _share_name(checked_text("name", name), share)
+    concurrency = checked_number("concurrency", concurrency, least=1, most=2**31 - 1)
+    entries = max(1000, 4 * concurrency) if save_after_entries is None else save_after_entries
+    warn_of_worker, warn_of_entry = rationed_warnings(), rationed_warnings()
+    saves = SaveRules(
+        name,
+        checked_prefix(prefix),
+        key,
+        checked_seconds("save_after", save_after),
+        checked_number("save_after_entries", entries, least=1),
+        lambda: warn_of_worker(
+            f"another worker saves under the name {name!r}, so both get every entry; give each a share"
+        ),
+    )
+    worker = Worker(
+        saves,
+        handler,
+        concurrency,
+        share,
+        until_caught_up,
+        on_notice,
+        on_erased or erasure_warnings(),
+        lambda entry: warn_of_entry(
+            f"consumer {name!r} reads no more until entry {entry} is handled: "
+            "it holds save_after_entries entries or 64 MiB"
+        ),
+    )
     lifetime = transport.lifetime
-    cursor = await _saved_cursor(transport, worker)
-    position = PrefixPosition(worker.prefix, worker.key, cursor)
-    progress = _Progress(transport, lifetime, worker, cursor)
-    # A quiet worker saves when a heartbeat wakes it.
-    heartbeat = min(max(worker.save_after, 0.1), 5.0)
-    try:
-        async with contextlib.aclosing(follow(transport, lifetime, position, heartbeat)) as items:
-            async for item in items:
-                if isinstance(item, Notice):
-                    await deliver(item, worker.on_erased if item.kind == "erased" else worker.on_notice)
-                elif item is not None:
-                    await resolved(worker.handler(item))
-                await progress.advance(position.cursor, 0 if item is None else 1)
-                if worker.until_caught_up and isinstance(item, Notice) and item.kind == "caught-up":
-                    break
-    except GeneratorExit:
-        raise
-    except BaseException:
-        # The first failure matters more, and an older position only repeats entries.
-        with contextlib.suppress(LedgerError):
-            await progress.finish()
-        raise
-    await progress.finish()
+    cursor: str | None = await _saved_cursor(transport, saves)
+    while cursor is not None and not lifetime.is_over:
+        run = WorkerRun(transport, lifetime, worker, cursor)
+        cursor = await run.run()
+        if cursor is not None and run.has_begun:
+            message = f"consumer {name!r} was reset, and continues at its new position"
+            await deliver(Notice("replay", message, cursor=cursor), on_notice)
 
 
-async def _saved_cursor(transport: Transport, worker: Worker) -> str:
-    """Creates a consumer that does not exist. Raises before any entry is handled if no position can be saved."""
-    cursor = ""
+def _share_name(name: str, share: tuple[int, int] | None) -> str:
+    if share is None:
+        return name
+    if not isinstance(share, tuple) or len(share) != 2:
+        raise TypeError(f"share is {share!r}: give (index, count), such as (0, 4)")
+    count = checked_number("the count of share", share[1], least=1, most=_SHARES_MAX)
+    index = checked_number("the index of share", share[0], most=count - 1)
+    return name if count == 1 else f"{name}/share-{index}-of-{count}"
+
+
+async def _saved_cursor(transport: Transport, saves: SaveRules) -> str:
     try:
-        saved = await get_consumer(transport, worker.name)
-        # The save of another prefix or key is refused, and says why.
-        if (saved.prefix, saved.key) == (worker.prefix, worker.key or ""):
-            cursor = saved.cursor
+        saved = await get_consumer(transport, saves.name)
     except LedgerError as error:
         if error.reason != "CONSUMER_NOT_FOUND":
             raise
-    await save_consumer(transport, worker.name, worker.prefix, worker.key, cursor)
-    return cursor
+        return ""
+    # The save of another prefix or key is refused, and says why.
+    return saved.cursor if (saved.prefix, saved.key) == (saves.prefix, saves.key or "") else ""

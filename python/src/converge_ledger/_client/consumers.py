@@ -4,8 +4,9 @@ from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from datetime import datetime
 
+from .._wire.protobuf import Message
 from .._wire.transport import Transport
-from .arguments import checked_text, optional_text
+from .arguments import checked_prefix, checked_text, optional_text
 from .decode import decode
 
 _SERVICE = "/converge.ledger.v1.ConsumerService/"
@@ -14,11 +15,13 @@ _SERVICE = "/converge.ledger.v1.ConsumerService/"
 @dataclass(frozen=True, slots=True)
 class ConsumerLag:
     entries: int
-    """Entries below the prefix that follow the saved position, whatever their keys."""
+    """The entries that the next run of the worker gets."""
     lower_bound: bool
     """True if there may be more."""
     seconds: float
     """The age of the first of them."""
+    first: str
+    """The first of them as `context@sequence`; empty without any."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,13 +40,25 @@ async def get_consumer(transport: Transport, name: str) -> Consumer:
 
 
 async def save_consumer(transport: Transport, name: str, prefix: str, key: str | None, cursor: str) -> None:
-    request = {
+    position = _position(name, checked_prefix(prefix), key, cursor)
+    await transport.call(_SERVICE + "SaveConsumer", {**position, "reset": True})
+
+
+async def save_progress(
+    transport: Transport, name: str, prefix: str, key: str | None, cursor: str, previous: str
+) -> Message:
+    """Saves how far a worker has come since `previous`. Returns the SaveConsumerResponse."""
+    position = _position(name, prefix, key, cursor)
+    return await transport.call(_SERVICE + "SaveConsumer", {**position, "previous": previous})
+
+
+def _position(name: str, prefix: str, key: str | None, cursor: str) -> Message:
+    return {
         "name": checked_text("name", name),
-        "prefix": checked_text("prefix", prefix),
+        "prefix": prefix,
         "key": optional_text("key", key),
         "cursor": checked_text("cursor", cursor),
     }
-    await transport.call(_SERVICE + "SaveConsumer", request)
 
 
 async def delete_consumer(transport: Transport, name: str) -> bool:

@@ -9,7 +9,7 @@ from .._runtime import resolved
 from .._wire.protobuf import Message
 from .._wire.schemas import LEDGER_SERVICE
 from .._wire.transport import Transport
-from .arguments import checked_number, checked_text
+from .arguments import checked_number, checked_prefix, checked_text
 from .decode import decode
 
 _PAGE_MAX = 1000
@@ -80,7 +80,7 @@ def _checked_limit(limit: int | None) -> int:
 async def _page(
     transport: Transport, method: str, request: Message, prefix: str, left: int, on_unanswered: OnUnanswered | None
 ) -> Message:
-    bounds = {"prefix": checked_text("prefix", prefix), "limit": min(left, _PAGE_MAX)}
+    bounds = {"prefix": checked_prefix(prefix), "limit": min(left, _PAGE_MAX)}
     page = await transport.call(LEDGER_SERVICE + method, {**request, **bounds})
     nodes = page.get("unanswered")
     if nodes and on_unanswered is not None:

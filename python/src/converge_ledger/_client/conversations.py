@@ -10,7 +10,7 @@ from .._wire.connection import Patience
 from .._wire.protobuf import Message
 from .._wire.retry import logger
 from .._wire.transport import Transport, encode_request
-from .arguments import checked_number, checked_text, filter_text, optional_text
+from .arguments import checked_number, checked_prefix, checked_text, filter_text, optional_text
 from .decode import decode
 from .feedback import Feedback
 from .feedback_summary import FeedbackSummary
@@ -172,7 +172,7 @@ def filters_of(
     if user == "":
         raise ValueError("user is empty: give a user's id, or leave it out")
     return {
-        "prefix": checked_text("prefix", prefix),
+        "prefix": checked_prefix(prefix),
         "user": optional_text("user", user),
         "source": filter_text("source", source),
         "sinceNs": str(bound_of("since", since)),

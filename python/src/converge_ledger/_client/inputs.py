@@ -133,6 +133,10 @@ class ModelInput:
     changes: InputChanges | None
     history: InputHistory | None
     caveats: list[str]
+    request: str
+    """The JSON of `model`, `messages`, `tools` and `parameters`, as for Chat Completions; empty if it is missing."""
+    request_caveats: list[str]
+    """What the record has, and `request` lacks."""
 
 
 async def read_input(

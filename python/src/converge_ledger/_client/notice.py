@@ -38,13 +38,19 @@ def reset_notice(context: str, sequence: int, cursor: str = "") -> Notice:
 
 def erasure_warnings() -> OnNotice:
     """An old history can have erased entries in every context, so warnings of them are rationed."""
+    warn = rationed_warnings()
+    return lambda notice: warn(f"{notice.message} (at most one warning a minute; on_erased gets all)")
+
+
+def rationed_warnings() -> Callable[[str], None]:
+    """Returns a function that logs a warning, and none for a minute after each."""
     next_at = time.monotonic()
 
-    def warn(notice: Notice) -> None:
+    def warn(message: str) -> None:
         nonlocal next_at
         if time.monotonic() >= next_at:
             next_at = time.monotonic() + 60
-            logger.warning("converge-ledger: %s (at most one warning a minute; on_erased gets all)", notice.message)
+            logger.warning("converge-ledger: %s", message)
 
     return warn
 

@@ -9,7 +9,7 @@ from decimal import Decimal
 from typing import TypedDict
 
 from .._wire.protobuf import Message
-from .arguments import checked_number, checked_text, filter_text, optional_text
+from .arguments import checked_number, checked_prefix, checked_text, filter_text, optional_text
 from .entry import time_of
 from .named_causes import EntryLike, cause_of
 from .period import parse_period
@@ -67,7 +67,7 @@ def selection_message(text: str | None, selection: Selection, counted: Sequence[
     since_ns, until_ns = _bounds_of(selection, [*where, *dict(labels), *counted])
     return {
         "contextId": filter_text("context", selection.get("context")),
-        "prefix": optional_text("prefix", selection.get("prefix")),
+        "prefix": checked_prefix(optional_text("prefix", selection.get("prefix"))),
         "text": optional_text("text", text),
         "filters": filters,
         "sinceNs": str(since_ns),

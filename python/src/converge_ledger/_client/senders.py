@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from .._wire.transport import Transport
-from .arguments import checked_text
+from .arguments import checked_prefix
 from .attributes import AttributeProposal
 from .decode import decode
 from .selection import PointInTime, bound_of
@@ -61,6 +61,6 @@ class SenderList:
 
 
 async def list_senders(transport: Transport, prefix: str, since: PointInTime | None) -> SenderList:
-    request = {"prefix": checked_text("prefix", prefix), "sinceNs": str(bound_of("since", since))}
+    request = {"prefix": checked_prefix(prefix), "sinceNs": str(bound_of("since", since))}
     answer = await transport.call("/converge.ledger.v1.ConversationService/ListSenders", request)
     return decode(SenderList, answer)

@@ -17,7 +17,7 @@ from .json_values import json_bytes
 from .new_entry import PAYLOAD_BYTES_MAX, TYPE_NAME, EncodedEntry, NewEntry, encode_entry, too_large
 
 PART_LIST_TYPE = "application/vnd.converge-ledger.parts+json"
-_PARTS_KEY_PREFIX = "parts:"
+PARTS_KEY_PREFIX = "parts:"
 _PART_BYTES = 2**20
 # Leaves room for "#" and the number of a part.
 _IDEMPOTENCY_KEY_BYTES_MAX = 120
@@ -42,7 +42,7 @@ def part_list_of(entry: Entry) -> PartList | None:
     if isinstance(listed, dict):
         size, parts, key = (listed.get(name) for name in ("bytes", "parts", "partsKey"))
         # With any other key, erase_value would erase entries that are no parts.
-        if isinstance(key, str) and key.startswith(_PARTS_KEY_PREFIX) and type(size) is int and type(parts) is int:
+        if isinstance(key, str) and key.startswith(PARTS_KEY_PREFIX) and type(size) is int and type(parts) is int:
             return PartList(size, parts, key, listed.get("type"))
     raise ValueError(f"entry {entry.sequence} has the type {PART_LIST_TYPE}, but names no parts")
 
@@ -72,7 +72,7 @@ async def _split(
     entry: EncodedEntry, source: object, has_key: bool, confirm_causes: ConfirmCauses
 ) -> AsyncGenerator[EncodedEntry]:
     name = quote(entry.idempotency_key, safe="!*'()") if has_key else os.urandom(16).hex()
-    parts_key = _PARTS_KEY_PREFIX + name
+    parts_key = PARTS_KEY_PREFIX + name
     listing = entry._replace(payload=b"", metadata={**entry.metadata, TYPE_NAME: PART_LIST_TYPE})
     held: list[bytes] = []
     size = parts = 0

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
-from .arguments import checked_text, optional_text
+from .arguments import checked_prefix, checked_text, optional_text
 from .decode import decode
 from .rows_behind import RowsBehind
 from .spend import Spend
@@ -202,7 +202,7 @@ async def get_usage(
     allow_stale: bool,
 ) -> UsageReport:
     request: Message = {
-        "prefix": checked_text("prefix", prefix),
+        "prefix": checked_prefix(prefix),
         "timeZone": optional_text("time_zone", time_zone),
         "allowStale": bool(allow_stale),
         "labels": labels,

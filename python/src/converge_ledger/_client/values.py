@@ -1,9 +1,9 @@
 """Values of any size: stores them in parts, joins the parts, and erases them together."""
 
 from collections.abc import AsyncGenerator, Iterable
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 
-from .._errors import client_error
+from .._errors import LedgerError, client_error
 from .appends import BATCH_BYTES_MAX, BATCH_CAUSES_MAX, BATCH_ENTRIES_MAX, Appender
 from .arguments import checked_number
 from .entry import Entry, Receipt
@@ -82,6 +82,19 @@ async def ranges_of_value(reader: Reader, entry: Entry) -> list[range]:
         start = ranges.pop().start if ranges and ranges[-1].stop == sequence else sequence
         ranges.append(range(start, sequence + 1))
     return ranges
+
+
+async def ranges_of_sequence(reader: Reader, context: str, sequence: int) -> list[range]:
+    """Like `ranges_of_value`. An entry that cannot be read, or only poses as a split value, goes alone."""
+    try:
+        entry = await entry_of(reader, context, sequence)
+        with suppress(ValueError):
+            return await ranges_of_value(reader, entry)
+    except LedgerError as error:
+        # Who may erase need not be allowed to read, and what is damaged can be erased.
+        if error.code not in ("NOT_FOUND", "PERMISSION_DENIED", "DATA_LOSS"):
+            raise
+    return [range(sequence, sequence + 1)]
 
 
 async def entry_of(reader: Reader, context: str, given: Entry | Receipt | int) -> Entry:

@@ -8,15 +8,17 @@ from .._wire.failures import status_error
 from .._wire.protobuf import Message
 from .._wire.schemas import LEDGER_SERVICE
 from .._wire.transport import Lifetime, Transport
-from .arguments import checked_text, optional_text
+from .arguments import optional_text
 from .entry import FollowedEntry, read_entry
 from .notice import CAUGHT_UP, Notice, OnNotice, deliver, reset_notice
 from .reconnecting import HEARTBEAT_SECONDS, reconnecting
 
 
 class PrefixPosition:
-    def __init__(self, prefix: str, key: str | None, after: str | None) -> None:
-        self._fixed = {"prefix": checked_text("prefix", prefix), "key": optional_text("key", key)}
+    def __init__(self, prefix: str, key: str | None, after: str | None, share: tuple[int, int] | None = None) -> None:
+        self._fixed: Message = {"prefix": prefix, "key": optional_text("key", key)}
+        if share is not None:
+            self._fixed["share"] = {"index": int(share[0]), "count": int(share[1])}
         self.cursor = optional_text("after", after)
 
     def request(self) -> Message:

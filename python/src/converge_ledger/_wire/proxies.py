@@ -1,9 +1,7 @@
 """The proxy that the environment chooses for an address."""
 
 import base64
-import functools
 import ipaddress
-import logging
 import os
 import re
 import socket
@@ -43,12 +41,8 @@ def proxy_for(address: Address) -> Proxy | None:
     variable = f"{kind.upper()}_PROXY"
     if (proxy := _parse_proxy(proxies[kind], variable)) is not None:
         return proxy
-    if kind != "all":
-        remedy = f"name such a proxy in {variable}, or set NO_PROXY"
-        raise ValueError(f"the proxy for {address.url} is not http://HOST:PORT: {remedy}")
-    # ALL_PROXY often names a SOCKS proxy that is meant for other programs.
-    _warn_of_direct_connection(address)
-    return None
+    remedy = f"name such a proxy in {variable}, or add the host to NO_PROXY"
+    raise ValueError(f"the proxy for {address.url} is not http://HOST:PORT: {remedy}")
 
 
 def is_exempt(address: Address, no_proxy: str) -> bool:
@@ -95,15 +89,6 @@ def _parse_proxy(url: str, variable: str) -> Proxy | None:
     login = base64.b64encode(f"{unquote(parts.username or '')}:{unquote(parts.password or '')}".encode()).decode()
     headers = [("proxy-authorization", f"Basic {login}")] if parts.username else []
     return Proxy(parts.hostname, port, headers, variable)
-
-
-@functools.lru_cache
-def _warn_of_direct_connection(address: Address) -> None:
-    logging.getLogger("converge_ledger").warning(
-        "ALL_PROXY is not http://HOST:PORT, so converge-ledger connects to %s directly: "
-        "name such a proxy, or add the host to NO_PROXY",
-        address.url,
-    )
 
 
 def _is_loopback(host: str) -> bool:

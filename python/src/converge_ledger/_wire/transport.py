@@ -223,7 +223,8 @@ class Transport:
                 self.settings.servers.leave(address)
             raise
         except LedgerError as error:
-            if error.code == "UNIMPLEMENTED":
+            # A stream has the status 200, whatever ends it.
+            if error.code == "UNIMPLEMENTED" or (is_watch and error.code == "UNAVAILABLE"):
                 self.settings.servers.leave(address)
             raise
 

@@ -5,16 +5,20 @@ key, so of two writers that replace the same version exactly one succeeds.
 """
 
 from collections.abc import Sequence
+from contextlib import aclosing
 from typing import NamedTuple
 
 from pydantic import TypeAdapter
 from pydantic_ai.conversation_store import ConversationRecord
 
 from converge_ledger import AsyncLedger, LedgerError, NewEntry
+from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.surrogates import json_value
 from converge_ledger._adapters.user import USER, user_metadata
+from converge_ledger._client.split_value import PARTS_KEY_PREFIX
 
 from ._entries import last_erased, newest, read_json
+from ._histories import message_key
 
 _RECORD_KEY = "record"
 # A deletion is the version `null`.
@@ -41,6 +45,15 @@ async def read_version(ledger: AsyncLedger, context: str) -> Version:
         return Version(None, erased)
     record = _RECORD.validate_python(await read_json(ledger, entry))
     return Version(record, max(entry.sequence, erased), entry.metadata.get(USER))
+
+
+async def has_unsaved_messages(ledger: AsyncLedger, context: str, version: Version) -> bool:
+    """Tells if messages, or parts of one, follow a version. A save of several appends leaves them if it breaks off."""
+    async with aclosing(read_backwards(ledger, context, after=version.position, expected=2)) as entries:
+        async for entry in entries:
+            if entry.key.startswith((message_key(""), PARTS_KEY_PREFIX)):
+                return True
+    return False
 
 
 async def replace_version(

@@ -22,7 +22,7 @@ from converge_ledger._adapters.user import UserId, UserOption, user_id_in
 from converge_ledger._client.options import checked_call
 
 from ._conversation_index import ConversationIndex
-from ._conversation_log import Version, read_stored_record, read_version, replace_version
+from ._conversation_log import Version, has_unsaved_messages, read_stored_record, read_version, replace_version
 from ._entries import newest
 from ._histories import ErasedHistoryError, Link, dump_messages, history_of, load_messages, message_key, read_links
 from ._user import user_of_current_run
@@ -119,18 +119,17 @@ class LedgerConversationStore(ConversationStore):
 
     async def delete(self, conversation_id: str, *, scope: str | None = None) -> None:
         """Erases a conversation with its branches. A second call finishes an erasure that failed."""
-        record, position, _ = await read_version(self._ledger, self.context_of(conversation_id))
-        if record is not None:
+        context = self.context_of(conversation_id)
+        version = await read_version(self._ledger, context)
+        if version.record is not None:
             await super().delete(conversation_id, scope=scope)
-        elif position > 0:
-            await self._erase_through(conversation_id, position)
+        elif await has_unsaved_messages(self._ledger, context, version):
+            await self._delete_version(conversation_id, version)
+        elif version.position > 0:
+            await self._erase_through(conversation_id, version.position)
 
     async def delete_record(self, conversation_id: str, *, expected_revision: str) -> None:
-        version = await self._expect(conversation_id, expected_revision)
-        deletion = await replace_version(self._ledger, self.context_of(conversation_id), version, None)
-        if deletion is None:
-            raise ConversationConflict(conversation_id)
-        await self._erase_through(conversation_id, deletion)
+        await self._delete_version(conversation_id, await self._expect(conversation_id, expected_revision))
 
     async def read_entry(self, entry_id: str) -> ConversationEntry:
         return (await self.read_history(entry_id, limit=1))[0]
@@ -173,6 +172,13 @@ class LedgerConversationStore(ConversationStore):
         if not is_expected or (newer_than is not None and version.position <= newer_than.position):
             raise ConversationConflict(conversation_id)
         return version
+
+    async def _delete_version(self, conversation_id: str, version: Version) -> None:
+        """Stores the deletion first, so that a save which is still under way fails instead of losing messages."""
+        deletion = await replace_version(self._ledger, self.context_of(conversation_id), version, None)
+        if deletion is None:
+            raise ConversationConflict(conversation_id)
+        await self._erase_through(conversation_id, deletion)
 
     async def _erase_through(self, conversation_id: str, deletion: int) -> None:
         """Erases only up to the deletion, because another process may be storing the conversation again."""

@@ -1,7 +1,7 @@
 import type { Metric, Report, System } from "../data.ts";
 import { medianFigure } from "./figures.ts";
 
-/** Returns the main figures, each beside a peer, as phrases for the top of the page and for the README. One that was not measured is left out. */
+/** Returns the main figures, each beside a peer, as phrases for the README. One that was not measured is left out. */
 export function headlines(report: Report): readonly string[] {
   const of = (metric: Metric, system?: System): string | undefined => medianFigure(report, metric, system);
   return [

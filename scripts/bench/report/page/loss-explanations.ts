@@ -7,7 +7,7 @@ import type { Metric } from "../data.ts";
 export const lossExplanations: Partial<Record<Metric, string>> = {
   agentTotal500: "This is a single sample. A repetition on the same day gave a ratio of 0.87.",
   spanCpuRate:
-    "It was lower in each round. A repetition gave a ratio of 0.93, and one without the settings of the garbage collector 0.90. Builds from between the releases suggest that most of that smaller loss comes from reading more of each span: counts of tokens in any spelling, and texts that would not be shown. The collector's threads also work more. Why this run lost more is not known.",
+    "A repetition gave a ratio of 0.93, probably from reading more of each span. Why this run lost more is not known.",
   firstUsage:
     "The first report after a start or an erasure also builds the parts that later reports use again. The second report pays that back.",
   emptyStart:

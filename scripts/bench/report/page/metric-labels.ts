@@ -20,7 +20,7 @@ export const loadSizes: readonly Metric[] = [
 const [writers, readers] = [`${loads.callers} writers`, `${loads.callers} readers`];
 const steady = `${count(loads.steadyRate)} appends a second`;
 
-/** Names that need no surrounding text, in the order of the pages. */
+/** Names that need no surrounding text, in the order of the page. */
 export const metricLabels: readonly Column[] = [
   ["running chats: CPU of a turn", "liveTurn"],
   ["running chats: a turn, main thread", "liveTurnMain"],
@@ -36,7 +36,7 @@ export const metricLabels: readonly Column[] = [
   ["long chat: CPU of `show`", "liveShow"],
   ["long chat: `show`, main thread", "liveShowMain"],
   ["long chat: an append's p99 beside `show`", "showAppendP99"],
-  ["long chat: an append's p99 without it", "idleAppendP99"],
+  ["long chat: an append's p99 without `show`", "idleAppendP99"],
   ["long chat: the console's download", "consoleDownload"],
   ...graphCases.flatMap((each): Column[] => [
     [`${caseName(each)}: CPU during a turn`, `${each.graph}Turn${each.messages}`],

@@ -1,46 +1,11 @@
 import { median } from "../../measure/statistics.ts";
-import {
-  isMoreBetter,
-  type Metric,
-  metricUnits,
-  type Report,
-  type Samples,
-  type System,
-  systemNames,
-} from "../data.ts";
-import { samplesOf, systemsWith } from "./figures.ts";
+import { isMoreBetter, type Metric, type Report, type Samples, type System } from "../data.ts";
+import { samplesOf } from "./figures.ts";
 
 /** A smaller difference than this factor is a tie, even if the ranges of the rounds do not overlap. */
 const tieFactor = 1.05;
 /** From this factor on, medians are ranked even if the ranges overlap: one outlying round must not hide a clear lead. */
 const clearFactor = 2;
-export const list = new Intl.ListFormat("en-GB");
-
-/**
- * Returns the sentences that say which peers beat the ledger, which ones it beats, and by what factor, as an item of a list.
- * Returns undefined unless the ledger and a peer have the figure.
- */
-export function ranking(report: Report, label: string, metric: Metric): string | undefined {
-  const ours = samplesOf(report, metric, "ledger");
-  const peers = systemsWith(report, [metric]).filter((system) => system !== "ledger");
-  if (ours === undefined || peers.length === 0) return undefined;
-  const unit = metricUnits[metric];
-  const [winners, losers, ties]: [string[], string[], string[]] = [[], [], []];
-  for (const peer of peers) {
-    const standing = standingAgainst(report, metric, peer);
-    if (standing === undefined || standing.ahead === "neither") ties.push(systemNames[peer]);
-    else (standing.ahead === "peer" ? winners : losers).push(`${systemNames[peer]} (${standing.factor})`);
-  }
-  const better = unit === "B" || unit === "MB" ? "smaller" : "faster";
-  const subject = (names: readonly string[]): string =>
-    `${list.format(names)} ${names.length === 1 ? "is" : "are"}`;
-  const sentences = [
-    ...(winners.length > 0 ? [`${subject(winners)} ${better} than the ledger.`] : []),
-    ...(losers.length > 0 ? [`The ledger is ${better} than ${list.format(losers)}.`] : []),
-    ...(ties.length > 0 ? [`${subject(ties)} too close to rank.`] : []),
-  ];
-  return `- **${label}:** ${sentences.join(" ")}`;
-}
 
 export interface Standing {
   readonly ahead: "ledger" | "peer" | "neither";
@@ -65,12 +30,4 @@ export function standingOf(metric: Metric, ours: Samples, theirs: Samples): Stan
 
 function overlap(a: Samples, b: Samples): boolean {
   return Math.min(...a) <= Math.max(...b) && Math.min(...b) <= Math.max(...a);
-}
-
-/** Returns a list with the ranking of each metric. */
-export function rankings(
-  report: Report,
-  items: readonly (readonly [label: string, metric: Metric])[],
-): string {
-  return items.flatMap(([label, metric]) => ranking(report, label, metric) ?? []).join("\n");
 }

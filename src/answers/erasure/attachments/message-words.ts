@@ -6,10 +6,11 @@
  */
 
 import { firstText } from "../../../core/json-values.ts";
+import { textOf } from "../../../core/json-view.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { PlacedMessage } from "../../../readers/conversation.ts";
 import type { Span } from "../../../readers/formats/otel/trace.ts";
-import { parseJson } from "../../../readers/formats/values.ts";
+import { valueIn, valueKeyOf } from "../../../readers/formats/values.ts";
 import type { Message, Part } from "../../../readers/message.ts";
 import { textKeyOf } from "../late/erased-texts.ts";
 import type { ErasedMessage } from "../late/marker.ts";
@@ -54,7 +55,7 @@ export class MessageWords {
   textKeys(): Pick<ErasedMessage, "texts" | "beside"> {
     const keysOf = (messages: readonly PlacedMessage[]): string[] =>
       formsOf(messages)
-        .flatMap(({ parts }) => parts.map(textOf))
+        .flatMap(({ parts }) => parts.flatMap(textsOf))
         .filter((text) => isRare(wordingOf(text)))
         .map(textKeyOf);
     const texts = new Set(keysOf(this.erased)).difference(new Set(keysOf(this.others)));
@@ -104,14 +105,18 @@ function formsOf(messages: readonly PlacedMessage[]): Message[] {
 }
 
 function wordingsOf({ parts }: Message): Wording[] {
-  return parts.map((part) => wordingOf(textOf(part))).filter((wording) => wording !== "");
+  return parts
+    .flatMap((part) => [...new Set(textsOf(part).map(wordingOf))])
+    .filter((wording) => wording !== "");
 }
 
-function textOf(part: Part): string {
-  if (part.kind === "text" || part.kind === "reasoning") return part.text;
-  if (part.kind === "file") return part.base64 ?? part.url ?? "";
-  if (part.kind === "call") return decodeUtf8(part.arguments);
-  return part.kind === "result" ? (firstText(parseJson(part.value)) ?? decodeUtf8(part.value)) : "";
+/** A copy may spell a tool's value in another way. */
+function textsOf(part: Part): string[] {
+  if (part.kind === "text" || part.kind === "reasoning") return [part.text];
+  if (part.kind === "file") return [part.base64 ?? part.url ?? ""];
+  if (part.kind !== "call" && part.kind !== "result") return [];
+  const json = part.kind === "call" ? part.arguments : part.value;
+  return [textOf(json), firstText(valueIn(json)) ?? valueKeyOf(json)];
 }
 
 function exchangeAt(chat: readonly PlacedMessage[], position: number): PlacedMessage[] {

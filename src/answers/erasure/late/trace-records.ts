@@ -7,6 +7,7 @@
 import { noNames } from "../../../core/attribute-names.ts";
 import type { Item } from "../../../core/telemetry-destination.ts";
 import { serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
+import type { ConversationPort } from "../../../readers/conversation.ts";
 import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { type ParsedRecord, sequencesOf, TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
 import { outlinePort, readTrace, segmentOf } from "../../../readers/read-context.ts";
@@ -16,7 +17,7 @@ import { nextTurn } from "../../../system/tasks/next-turn.ts";
 import { uniqueIdLengthMin } from "../copies/outside-evaluations.ts";
 import { digestOf } from "../model/chat-link.ts";
 import { type RecordLinks, responseKeyOf } from "./marker.ts";
-import { entriesOf } from "./pages.ts";
+import { entriesOf, type Reading } from "./pages.ts";
 
 export interface TraceRecord {
   links: RecordLinks;
@@ -40,20 +41,24 @@ export interface StoredTrace {
   readonly hasOtherEntries: boolean;
 }
 
+interface StoredSource extends Pick<LateRecordParts, "attributeNames"> {
+  readonly ledger: Reading;
+}
+
 const recordsPerTurn = 64;
 
-/** Takes a trace, or a context with log records. It leaves out the first `skipped` entries. */
-export async function readStored(
-  parts: LateRecordParts,
-  contextId: string,
-  skipped = 0n,
-): Promise<StoredTrace> {
-  const port = {
+/** Returns a port that reads outlines, without the first `skipped` entries of a context. */
+export function storedPort(parts: StoredSource, skipped = 0n): ConversationPort {
+  return outlinePort({
     entries: (id: string, after: bigint) => entriesOf(parts.ledger, id, after > skipped ? after : skipped),
     async *contexts() {},
     attributeNames: async () => (await parts.attributeNames?.load()) ?? noNames,
-  };
-  const { spans, logs, size, foreign, unreadable } = await readTrace(outlinePort(port), contextId);
+  });
+}
+
+/** Takes a trace, or a context with log records. It leaves out the first `skipped` entries. */
+export async function readStored(parts: StoredSource, contextId: string, skipped = 0n): Promise<StoredTrace> {
+  const { spans, logs, size, foreign, unreadable } = await readTrace(storedPort(parts, skipped), contextId);
   const read = [...spans.map((span) => ({ ...span, facts: span })), ...logs];
   const records = await Array.fromAsync(read, (record) => recordOf(contextId, record));
   const beganMs = records.reduce((least, record) => Math.min(least, record.beganMs), Infinity);

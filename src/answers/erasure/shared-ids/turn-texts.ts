@@ -4,7 +4,6 @@
  * @module
  */
 
-import { decodeUtf8 } from "../../../core/utf8.ts";
 import { stretchesOf } from "../../../readers/conversation-users.ts";
 import {
   attributeNamesOf,
@@ -17,7 +16,7 @@ import { type OwnDialect, ownDialectOf } from "../../../readers/formats/otel/own
 import { contentsOf, type Side } from "../../../readers/formats/otel/span-contents.ts";
 import { spanKindOf } from "../../../readers/formats/otel/span-kind.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
-import { parseJson } from "../../../readers/formats/values.ts";
+import { parseJson, valueKeyOf } from "../../../readers/formats/values.ts";
 import type { Message } from "../../../readers/message.ts";
 import type { Part } from "../model/parts.ts";
 import { type Wording, wordingOf } from "./phrases.ts";
@@ -141,7 +140,7 @@ class TextCollector {
   #add(message: Message): void {
     for (const text of proseOf(message)) this.#all.add(text);
     if (message.role === "system") for (const text of proseOf(message)) this.#supplied.add(text);
-    for (const part of message.parts) if (part.kind === "result") this.#supplied.add(decodeUtf8(part.value));
+    for (const part of message.parts) if (part.kind === "result") this.#supplied.add(valueKeyOf(part.value));
   }
 }
 

@@ -17,7 +17,7 @@ import {
   type Reading,
   textsOf,
 } from "../reading.ts";
-import { finderOf, walkScalars } from "../values.ts";
+import { compactText, copyFinderOf, walkScalars } from "../values.ts";
 
 /** A shorter value of a tool, such as `true`, is in other entries by chance. */
 const valueLengthMin = 8;
@@ -27,7 +27,7 @@ export class Redactions {
   /** A text that was joined from several values is found at least where it was read. */
   readonly #origins: ReadonlySet<string>;
   readonly #phrases = new PhraseFinder();
-  readonly #find: ReturnType<typeof finderOf>;
+  readonly #find: ReturnType<typeof copyFinderOf>;
 
   constructor({ reading, earlier, conversation, sourcesOf }: ReadDisclosed) {
     const dropped = reading.withEarlierWordings ? [] : [...earlier, ...reading.messages.filter(isDropped)];
@@ -37,7 +37,10 @@ export class Redactions {
     );
     const kept = reading.messages.filter((each) => !isDropped(each) && !traces.has(each.contextId));
     const keptTexts = new Set(textsOf(kept).map(({ text }) => text));
-    const gone = [...textsOf(dropped)].filter(({ text }) => !isStockPhrase(text) && !keptTexts.has(text));
+    const keptValues = new Set(keptTexts.values().map(compactText));
+    const gone = [...textsOf(dropped)].filter(
+      ({ text }) => !isStockPhrase(text) && !keptValues.has(compactText(text)),
+    );
     const containers = containersOf(gone, keptTexts);
     // A text is not redacted if the application has kept it within a longer one.
     const hidden = gone.filter(
@@ -50,7 +53,7 @@ export class Redactions {
     const wordings = new Set(hidden.flatMap(({ kind, text }) => (kind === "file" ? [] : wordingOf(text))));
     for (const wording of wordings.difference(containers)) this.#phrases.add(wording);
     const telling = hidden.filter(({ kind, text }) => kind === "text" || text.length >= valueLengthMin);
-    this.#find = finderOf(new Set(telling.map(({ text }) => text)));
+    this.#find = copyFinderOf(telling.map(({ text }) => text));
   }
 
   /** `root` is the value of the entry at the place. */

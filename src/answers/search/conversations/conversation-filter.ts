@@ -7,6 +7,7 @@
 import type { CatalogView } from "../../../indexes/catalog/catalog-port.ts";
 import { chatNameOf } from "../../../indexes/catalog/relatives.ts";
 import type { RowSource } from "../../../indexes/catalog/row-source.ts";
+import { isFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import type { Row } from "../../../readers/rows/row.ts";
 import { noConversation, unlessDenied } from "../../../readers/members.ts";
 import { quote } from "../../../core/errors.ts";
@@ -126,7 +127,8 @@ export class ConversationFilter {
       this.#verdicts.set(row.id, isSelected);
       if (!isSelected) continue;
       names.learn(row);
-      for (const member of row.members) this.#members.add(member);
+      for (const member of [...row.members, ...row.probed.filter(isFeedbackContext)])
+        this.#members.add(member);
     }
   }
 }

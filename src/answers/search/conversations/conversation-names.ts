@@ -8,6 +8,7 @@ import { type NameTable, noNames } from "../../../core/attribute-names.ts";
 import type { CallerCatalog } from "../../../indexes/catalog/catalog-port.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import { chatIdOf } from "../../../indexes/catalog/relatives.ts";
+import { feedbackOwnerOf } from "../../../readers/feedback/contexts.ts";
 import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import type { ListedRow, Row } from "../../../readers/rows/row.ts";
 import { userOf } from "../../../readers/formats/otel/span.ts";
@@ -71,6 +72,11 @@ export class ConversationNames {
     this.#names.set(row.id, nameOfRow(row));
   }
 
+  /** Returns the name of a main context. */
+  ofMain(id: string): Promise<ConversationName | undefined> {
+    return this.#ofContext(id);
+  }
+
   /** Returns the only conversation of a context, if that is known by now. */
   known(contextId: string): ConversationName | undefined {
     return this.#names.get(contextId) ?? this.#listings.get(contextId)?.name;
@@ -82,13 +88,28 @@ export class ConversationNames {
   }
 
   async of(contextId: string, entry: Entry): Promise<ConversationName | undefined> {
+    const rated = feedbackOwnerOf(contextId);
+    if (rated !== undefined) return await this.#ofRated(rated);
     if (tracePrefixOf(contextId) === undefined) return await this.#ofContext(contextId);
     const listing = await this.#listingOf(contextId);
     const names = (await this.#call.attributeNames?.load()) ?? noNames;
     if (listing !== undefined && !namesOtherUser({ contextId, entry }, names, listing.users))
       return listing.name;
-    const { owner } = (await this.#recordAt(contextId, entry)) ?? {};
-    if (owner === undefined) return undefined;
+    const { owner } = (await this.#recordsOf(contextId))?.get(entry.sequence) ?? {};
+    return owner === undefined ? undefined : await this.#ofOwner(owner, contextId);
+  }
+
+  /** Feedback on a trace that several conversations share is of none. */
+  async #ofRated(contextId: string): Promise<ConversationName | undefined> {
+    if (tracePrefixOf(contextId) === undefined) return await this.#ofContext(contextId);
+    const listing = await this.#listingOf(contextId);
+    if (listing !== undefined) return listing.name;
+    const records = (await this.#recordsOf(contextId))?.values() ?? [];
+    const [owner, other] = new Set([...records].flatMap((record) => record.owner ?? []));
+    return owner === undefined || other !== undefined ? undefined : await this.#ofOwner(owner, contextId);
+  }
+
+  async #ofOwner(owner: string, contextId: string): Promise<ConversationName> {
     const name = owner === contextId ? undefined : await this.#ofContext(owner);
     // For a caller who may not read its owner, a trace is a conversation of its own.
     const id = this.isUnread(owner) ? owner : contextId;
@@ -98,7 +119,7 @@ export class ConversationNames {
   /** True for a logged message of an earlier turn. */
   async isHistory(contextId: string, entry: Entry): Promise<boolean> {
     if (entry.key !== "log" || tracePrefixOf(contextId) === undefined) return false;
-    return (await this.#recordAt(contextId, entry))?.isHistory === true;
+    return (await this.#recordsOf(contextId))?.get(entry.sequence)?.isHistory === true;
   }
 
   async #ofContext(contextId: string): Promise<ConversationName | undefined> {
@@ -118,12 +139,12 @@ export class ConversationNames {
     return this.#listings.get(contextId);
   }
 
-  async #recordAt(contextId: string, { sequence }: Entry): Promise<TracedRecord | undefined> {
+  async #recordsOf(contextId: string): Promise<ReadonlyMap<number, TracedRecord> | undefined> {
     if (!this.#traces.has(contextId)) {
       const read = readTracedRecords(boundedCall(this.#call, this.#contextBytesMax), contextId);
       this.#traces.set(contextId, await this.#unlessUnread(contextId, read));
     }
-    return this.#traces.get(contextId)?.get(sequence);
+    return this.#traces.get(contextId);
   }
 
   async #identify(contextId: string): Promise<ConversationName | undefined> {

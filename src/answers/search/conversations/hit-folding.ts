@@ -11,6 +11,7 @@ import type { Entry } from "../../../core/entry.ts";
 import { limits } from "../../../core/limits.ts";
 import { conversationOf } from "../../../readers/formats/otel/span-conversation.ts";
 import { segmentStartOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { findingsOf } from "../../../indexes/search/documents/findings.ts";
 import { type RepeatOptions, Repeats } from "../../../indexes/search/documents/repeats.ts";
 import type { MessageScope } from "../../../indexes/search/documents/shown-messages.ts";
 import { isAboutSteps, isStepField } from "../../../indexes/search/documents/step-fields.ts";
@@ -38,6 +39,8 @@ const MiB = 2 ** 20;
 const readBytesMax = { firstHit: MiB / 2, laterHits: 32 * MiB } as const;
 /** Of the originals of all conversations. */
 const keptBytesMax = 4 * MiB;
+/** So many are read to tell instructions, although they may give no hit. */
+const askedConversationsMax = 300;
 
 export class HitFolding {
   readonly #call: SearchCall;
@@ -80,6 +83,18 @@ export class HitFolding {
     );
     if (excerpt !== undefined) this.#scopesWithHits.add(scope.id);
     return excerpt;
+  }
+
+  /** For what the index cannot tell: a phrase of instructions, and those that a tracer records without their role. */
+  async matchesOnlyInstructions(named: NamedEntry): Promise<boolean> {
+    const { contextId, entry, name } = named;
+    if (this.#time.count(() => findingsOf(entry, this.#query).isOnlyInInstructions)) return true;
+    if (this.#readings.size >= askedConversationsMax && !this.#readings.has(name?.half ?? "")) return false;
+    const originals = (await this.#originalsFor(named, true))?.of(contextId, entry);
+    return (
+      originals !== undefined &&
+      this.#time.count(() => this.#repeats.matchesOnlyInstructions(entry, originals))
+    );
   }
 
   /** Of two matching steps, the traced one usually counts. */

@@ -13,6 +13,7 @@ export interface MessageTexts {
   readonly sequence: number;
   readonly alsoIn: readonly number[];
   readonly isPrompt: boolean;
+  readonly isInstruction: boolean;
   readonly passages: readonly string[];
   /** Empty unless a user or an assistant says it. */
   readonly spoken: string;
@@ -30,6 +31,7 @@ export function messageTextsOf(message: PlacedMessage): MessageTexts {
     sequence: Number(message.sequence),
     alsoIn: message.alsoIn?.map(Number) ?? [],
     isPrompt: message.role === "prompt",
+    isInstruction: message.role === "system",
     passages: writer.passages.map(({ text }) => text),
     spoken: spokenTextOf(message),
   });

@@ -43,11 +43,11 @@ export class Originals {
 
   static async among(messages: readonly MessageTexts[], query: QueryText, pause: Pause): Promise<Originals> {
     const originals: Original[] = [];
-    for (const { contextId, sequence, isPrompt, passages } of messages) {
+    for (const { contextId, sequence, isPrompt, isInstruction, passages } of messages) {
       for (const text of passages) {
         const added = isPrompt ? withoutQuotes(text, originals) : text;
         const words = await matchedWords(added, query, pause);
-        if (words !== undefined) originals.push({ contextId, sequence, text, words });
+        if (words !== undefined) originals.push({ contextId, sequence, text, words, isInstruction });
       }
     }
     return new Originals(originals);
@@ -69,6 +69,8 @@ export class Originals {
         room -= (text.length + comparisonCost) * this.#byBeginning.size;
         held = room < 0 ? [] : this.#wrappedIn(text, words);
       }
+      const said = held.filter(({ isInstruction }) => !isInstruction);
+      if (said.length > 0) held = said;
       const original = held.find(isOwn) ?? held.find(isOfTrace) ?? held[0];
       return (
         original && { original, isOwn: isOwn(original), messageId: isOfTrace(original) ? contextId : "" }
@@ -101,7 +103,7 @@ export async function matchedWords(
   query: QueryText,
   pause: Pause,
 ): Promise<string[] | undefined> {
-  const match = new TextMatch(query, 0);
+  const match = new TextMatch(query, text, 0);
   const { skippedInitials } = queryTermsOf(query);
   for (const cursor = newWordCursor(skippedInitials); cursor.at < text.length; await pause())
     visitWordsUntil(text, cursor, Math.min(text.length, cursor.at + stepLength), match.visit);

@@ -11,9 +11,11 @@ import { quote } from "../../../core/errors.ts";
 import { missingPartsGap } from "../../../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { EntryPlace } from "../../../indexes/search/index-port.ts";
+import { feedbackContextsOf, isSessionFeedbackContext } from "../../../readers/feedback/contexts.ts";
+import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import type { Hit, SearchRequest } from "../search-port.ts";
 import type { StepFilter } from "../../steps/step-filter.ts";
-import { type ChatRowParts, ChatRows } from "./chat-rows.ts";
+import { type ChatRowParts, ChatRows, searchPaging } from "./chat-rows.ts";
 import { ConversationFilter } from "./conversation-filter.ts";
 import { type ConversationName, ConversationNames } from "./conversation-names.ts";
 import { StepPlaces } from "./step-places.ts";
@@ -73,7 +75,7 @@ export class SearchConversations {
     contextId: string,
     entry: Entry,
   ): Promise<{ readonly name: ConversationName | undefined } | undefined> {
-    let name = await this.names.of(contextId, entry);
+    let name = await this.#nameOf(contextId, entry);
     if (name === undefined && (this.#filter ?? this.#groups) !== undefined && this.names.isUnread(contextId))
       this.#onGap(`the search could not read enough of ${quote(contextId)} to tell its conversation`);
     if (this.#filter !== undefined) {
@@ -86,7 +88,7 @@ export class SearchConversations {
   /** In a shared trace, the neighbour of a hit may be of a conversation that is not selected. */
   async admitsNeighbour(contextId: string, entry: Entry): Promise<boolean> {
     if (this.#filter === undefined) return true;
-    const name = await this.names.of(contextId, entry);
+    const name = await this.#nameOf(contextId, entry);
     return name !== undefined && (await this.#filter.select(name)) !== undefined;
   }
 
@@ -105,6 +107,15 @@ export class SearchConversations {
     if (halves.length === 0) return {};
     const { title, firstQuestion, user } = summaryOfRows(halves);
     return defined({ title: title || firstQuestion || undefined, user: user || undefined });
+  }
+
+  /** The score of a session names no service, so its conversation is looked for by the last part of its id. */
+  async #nameOf(contextId: string, entry: Entry): Promise<ConversationName | undefined> {
+    if (!isSessionFeedbackContext(contextId)) return await this.names.of(contextId, entry);
+    const source = await this.#rows.source();
+    for await (const id of source.ids({ conversations: [conversationSegmentOf(contextId)], ...searchPaging }))
+      if (feedbackContextsOf(id, true, []).includes(contextId)) return await this.names.ofMain(id);
+    return undefined;
   }
 
   #hasGroup(contextId: string, name: ConversationName | undefined): boolean {

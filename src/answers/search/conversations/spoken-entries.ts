@@ -1,5 +1,5 @@
 /**
- * Tells the entries in which a user or an assistant says a word of the query. An entry alone does not tell who speaks, or whether it
+ * Tells the entries in which a user, an assistant or a note says a word of the query. An entry alone does not tell who speaks, or whether it
  * only repeats a message, so its conversation is read.
  *
  * @module
@@ -8,6 +8,7 @@
 import { limits } from "../../../core/limits.ts";
 import { entryTextOf } from "../../../indexes/search/documents/passages.ts";
 import type { QueryText } from "../../../indexes/search/text/query-text.ts";
+import { feedbackKey } from "../../../readers/feedback/contexts.ts";
 import { isOfTranscript, isPreferred } from "../../../readers/hit-roles.ts";
 import type { NamedEntry } from "./hit-folding.ts";
 import { matchedWords } from "./originals.ts";
@@ -25,7 +26,6 @@ export class SpokenEntries {
   readonly #query: QueryText;
   /** By main context. Undefined if the conversation was not read. */
   readonly #places = new Map<string, Places | undefined>();
-  #hits = 0;
 
   constructor(call: SearchCall, query: QueryText) {
     this.#call = call;
@@ -36,6 +36,7 @@ export class SpokenEntries {
   /** Of a conversation that it cannot read, it takes all stored entries, and no span. */
   async has({ contextId, entry, name }: NamedEntry): Promise<boolean> {
     if (name === undefined || entryTextOf(entry).source?.isToolCall === true) return false;
+    if (entry.key === feedbackKey) return true;
     const line = { context: contextId, entry };
     if (isOfTranscript(line)) return isPreferred(line);
     if (!this.#places.has(name.half) && this.#places.size < conversationsMax)
@@ -45,15 +46,6 @@ export class SpokenEntries {
     // A logged message has the place of its span.
     if (entry.key === "log") return places.has(contextId);
     return places.get(contextId)?.has(entry.sequence) === true;
-  }
-
-  countHit(): void {
-    this.#hits += 1;
-  }
-
-  /** Takes the reranked positions of the first hits, and puts those that were counted before the others again. */
-  keptFirst(order: readonly number[]): number[] {
-    return order.toSorted((a, b) => Number(a >= this.#hits) - Number(b >= this.#hits));
   }
 
   async #read(half: string): Promise<Places | undefined> {

@@ -24,7 +24,7 @@ export interface FolderList {
   readonly gaps: readonly string[];
 }
 
-export const defaultBounds = {
+const defaultBounds = {
   /** The contexts that one list returns, and after which the rest of a folder is skipped. */
   longPage: 1000,
   /** Takes the place of `longPage` after `longPageContextsMax` contexts, so that many large folders stay cheap. */

@@ -6,7 +6,7 @@
  */
 
 import { backoffMs } from "../../../core/backoff.ts";
-import { type Cursor, parseResumeToken } from "../../../core/cursor.ts";
+import { type Cursor, parseResumeToken, uint64Max } from "../../../core/cursor.ts";
 import type { LedgerError } from "../../../core/errors.ts";
 import { asLedgerError } from "../../../core/reasons.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
@@ -247,7 +247,7 @@ export class ContextsFollower implements FoundContexts {
   /** Finds the newest entry of a context, and tells the client where that is. */
   async #locate(live: Live): Promise<void> {
     const { followed } = live;
-    const newest = { afterSequence: 2n ** 64n - 1n, limit: 1, maxBytes: 1, anyCopy: true };
+    const newest = { afterSequence: uint64Max, limit: 1, maxBytes: 1 };
     const { resumeToken } = await this.#ledger.get({
       ...getDefaults,
       contextId: followed.contextId,

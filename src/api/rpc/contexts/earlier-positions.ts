@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type Cursor, encodeResumeToken } from "../../../core/cursor.ts";
+import { type Cursor, encodeResumeToken, uint64Max } from "../../../core/cursor.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
 import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
@@ -80,7 +80,7 @@ export class EarlierPositions {
       const { latestSequence } = await this.#ledger.get({
         ...getDefaults,
         contextId,
-        afterSequence: 2n ** 64n - 1n,
+        afterSequence: uint64Max,
         beforeSequence: 1n,
         resumeToken: hasHash ? encodeResumeToken(sequence, hashPrefix) : new Uint8Array(0),
         limit: 1,

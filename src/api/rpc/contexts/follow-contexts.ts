@@ -1,25 +1,15 @@
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { gauge } from "../../../core/memory-gauge.ts";
 import { refused } from "../../../core/reasons.ts";
 import { checkText } from "../../../core/validate.ts";
-import {
-  type ErasedEntriesSchema,
-  type FollowContextsRequest,
-  type FollowContextsResponse,
-  FollowContextsResponseSchema,
-  type FollowEventSchema,
-} from "../../../gen/converge/ledger/v1/ledger_pb.ts";
-import { entryDamaged } from "../../../record/ledger/data-loss.ts";
 import type {
-  EntryRange,
-  FollowEvent,
-  FollowNews,
-  FollowRequest,
-} from "../../../record/ledger/order/follow-port.ts";
-import { entryMessage, statusMessage } from "../messages.ts";
+  FollowContextsRequest,
+  FollowContextsResponse,
+} from "../../../gen/converge/ledger/v1/ledger_pb.ts";
+import type { FollowEvent, FollowRequest } from "../../../record/ledger/order/follow-port.ts";
 import { throwReason } from "../shutdown.ts";
 import type { FollowParts } from "./contexts-follower.ts";
 import { EarlierPositions } from "./earlier-positions.ts";
+import type { PageEncoder } from "./follow-messages.ts";
 import { readPositions } from "./watch-contexts.ts";
 
 /** Serves one FollowContexts call. Throws LedgerError, and the reason of `signal` if the client is to be told. */
@@ -27,21 +17,22 @@ export async function* followContexts(
   parts: FollowParts,
   message: FollowContextsRequest,
   signal: AbortSignal,
+  encode: PageEncoder,
 ): AsyncGenerator<FollowContextsResponse> {
-  const { prefix, key, after, positions, onlyNew, heartbeatMs } = message;
+  const { prefix, key, after, positions, onlyNew, heartbeatMs, share } = message;
   if (after !== "" && (onlyNew || positions.length > 0))
     throw refused("CURSOR_INVALID", "after excludes only_new and positions", {
       field: "after",
       remedy: "send after alone",
     });
-  const request = { prefix, key, after, afterField: "after", heartbeatMs };
+  const request = { prefix, key, after, afterField: "after", heartbeatMs, share };
   const pages =
     positions.length > 0
       ? followFromPositions(parts, message, request, signal)
       : parts.ledger.follow({ ...request, after: onlyNew ? "now" : after }, signal);
   for await (const events of pages) {
     requireRoomFor(events);
-    yield response(events);
+    yield encode(events);
   }
   throwReason(signal);
 }
@@ -85,61 +76,4 @@ async function* followFromPositions(
     await pages.return();
   }
   cut.signal.throwIfAborted();
-}
-
-function response(events: readonly FollowEvent[]): FollowContextsResponse {
-  return create(FollowContextsResponseSchema, {
-    events: events.map(({ news, cursor }) =>
-      news.kind === "erased"
-        ? { event: eventOf(news), cursor, erased: erasedOf(news) }
-        : { event: eventOf(news), cursor },
-    ),
-  });
-}
-
-function erasedOf({ contextId, after, through }: EntryRange): MessageInitShape<typeof ErasedEntriesSchema> {
-  return { contextId, afterSequence: BigInt(after), throughSequence: BigInt(through) };
-}
-
-type EventInit = NonNullable<MessageInitShape<typeof FollowEventSchema>["event"]>;
-
-/** Returns an event as its message. An entry whose bytes are no entry becomes a failure. */
-export function eventOf(news: FollowNews): EventInit {
-  switch (news.kind) {
-    case "entry":
-      try {
-        return { case: "entry", value: { contextId: news.contextId, entry: entryMessage(news.entry) } };
-      } catch {
-        return eventOf(damagedEntry(news.contextId, news.entry.sequence));
-      }
-    case "reset":
-      return { case: "reset", value: { contextId: news.contextId, sequence: BigInt(news.sequence) } };
-    case "failure": {
-      const value = {
-        contextId: news.contextId,
-        error: statusMessage(news.error),
-        afterSequence: BigInt(news.after),
-        throughSequence: BigInt(news.through),
-      };
-      return { case: "failure", value };
-    }
-    case "replay":
-      return { case: "replay", value: { reason: news.reason, message: news.message } };
-    case "caughtUp":
-      return { case: "caughtUp", value: {} };
-    // Clients that do not know the field `erased` only move their cursor.
-    case "erased":
-    case "heartbeat":
-      return { case: "heartbeat", value: {} };
-  }
-}
-
-export function damagedEntry(contextId: string, sequence: number): FollowNews {
-  return {
-    kind: "failure",
-    contextId,
-    after: sequence - 1,
-    through: sequence,
-    error: entryDamaged(sequence),
-  };
 }

@@ -1,5 +1,5 @@
 /**
- * What a watch over server-sent events says, in the words of docs/reference/api-reading.md.
+ * What a watch over server-sent events says, in the words of docs/reference/http.md.
  *
  * @module
  */

@@ -35,7 +35,10 @@ interface Place {
 
 const ignoredMax = 8;
 
-/** Returns what a parsed JSON value means as a message. Throws INVALID_ARGUMENT if bytes are not base64, or a field comes twice. */
+/** What plain HTTP and other APIs call a payload. */
+const payloadNames = /^(?:text|json|data|content|body|value|message)$/i;
+
+/** Returns what a parsed JSON value means as a message. Throws INVALID_ARGUMENT if a field would be lost or misread. */
 export function meantJson(value: JsonValue, desc: DescMessage): MeantJson {
   const ignored: string[] = [];
   return { value: meantMessage(desc, value, { path: "", ignored }), ignored };
@@ -66,6 +69,8 @@ function meantMessage(desc: DescMessage, value: JsonValue, { path, ignored }: Pl
       );
     take(field, name, given);
   }
+  const payload = names.exact.get("payload");
+  const lacksPayload = payload !== undefined && !fields.has(payload);
   // The message's own names count before those of other messages.
   for (const [name, given] of others) {
     // Without its filter by user, an answer has everybody's data.
@@ -73,6 +78,12 @@ function meantMessage(desc: DescMessage, value: JsonValue, { path, ignored }: Pl
       throw refused("MESSAGE_MALFORMED", `${desc.name} has no field ${quote(name)}`, {
         field: `${path}${name}`,
         remedy: "write user",
+      });
+    // Without its payload, an entry is stored empty.
+    if (lacksPayload && payloadNames.test(name))
+      throw refused("MESSAGE_MALFORMED", `${desc.name} has no field ${quote(name)}`, {
+        field: `${path}${name}`,
+        remedy: "write payload, with the content in base64",
       });
     const field = fieldNamedElsewhere(names, name);
     if (field === undefined || fields.has(field)) note(ignored, `${path}${name}`);

@@ -28,7 +28,7 @@ import { batchTooLong, tooManyPairs } from "../../../core/validate.ts";
 import { WireReader } from "../../../core/wire-reader.ts";
 import { toConnectError } from "../connect-error.ts";
 import { meantJson, jsonTrouble } from "./json-message.ts";
-import { checkStrictBinary, checkStrictJson } from "./strict-messages.ts";
+import { checkIgnored, checkStrictBinary, checkStrictJson } from "./strict-messages.ts";
 import { ContextService } from "../../../gen/converge/context/v1/context_pb.ts";
 import { DiscoveryService } from "../../../gen/converge/ledger/v1/discovery_pb.ts";
 import { LedgerService } from "../../../gen/converge/ledger/v1/ledger_pb.ts";
@@ -80,6 +80,7 @@ export function checkJson(
     const json = parseExactJson(decodeUtf8(text)) as JsonValue;
     checkStrictJson(json, desc);
     const { value, ignored } = meantJson(json, desc);
+    checkIgnored(ignored, desc);
     return { message: fromJson(desc, value, { ignoreUnknownFields: true }), ignored };
   } catch (error) {
     if (error instanceof LedgerError) throw error;

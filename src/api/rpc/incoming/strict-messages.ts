@@ -9,6 +9,7 @@ import { type LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import {
   EraseConversationsRequestSchema,
+  EraseRequestSchema,
   ExportUserRequestSchema,
 } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 
@@ -29,6 +30,11 @@ export function checkStrictJson(json: JsonValue, desc: DescMessage): void {
         remedy: "give a value, or leave it out",
       });
   }
+}
+
+/** Throws INVALID_ARGUMENT if a name of an Erase was ignored, such as a misspelled end of its range. */
+export function checkIgnored([first]: readonly string[], desc: DescMessage): void {
+  if (first !== undefined && desc === EraseRequestSchema) throw unknownField(desc, first);
 }
 
 /** Throws INVALID_ARGUMENT for an unknown field number, such as a newer client's filter. */

@@ -22,11 +22,11 @@ export interface SnapshotCall {
 }
 
 /** Contexts with more bytes are copied one at a time. */
-export const largeContextBytes = 8 * 1024 * 1024;
+const largeContextBytes = 8 * 1024 * 1024;
 /** A copy that takes longer goes on beside the next. */
 const turnMs = 2000;
 /** An erasure makes a snapshot smaller some time after its record has changed the head, so a refusal is not kept for long. */
-export const refusalKeptMs = 10_000;
+const refusalKeptMs = 10_000;
 
 /**
  * Snapshots that are sent as one message. Only compressing a context shows whether it fits, and that takes several times the memory

@@ -1,5 +1,5 @@
 /**
- * Decodes all inputs before the first write, because a byte at the end of one can show that its encoding is another.
+ * The faults of an encoding that reading the records of an input would not show.
  *
  * @module
  */
@@ -7,31 +7,34 @@
 import { textEncodingOf, withoutByteOrderMark } from "../../../core/text-file.ts";
 import { decodeText, EncodingError } from "../../../system/decode-text.ts";
 import { TranscriptFile } from "../../hook/transcript-file.ts";
-import { countedBytes, type InputRun } from "../import-source.ts";
-import { unpackedPath } from "../read/gzip-file.ts";
+import { countedBytes, explainReadFault, type InputRun, tell } from "../import-source.ts";
 import { peek } from "../read/peek.ts";
-import { openText } from "../read/read-records.ts";
-import { encodingRefusal, type Source } from "../source.ts";
+import type { Source } from "../source.ts";
 import { isTranscript } from "../transcript-source.ts";
 
-/** Throws if an input is not in its encoding. JSON Lines from a pipe may never end, and are decoded as they arrive. */
-export async function checkEncodings(run: InputRun, sources: readonly Source[]): Promise<void> {
-  for (const source of sources) {
-    let other: string | undefined;
+/**
+ * Throws if `--encoding` would garble an input. Returns the refusals of the transcripts that are in another encoding than UTF-8.
+ * Each has contexts of its own, so the other inputs can do without it.
+ */
+export async function checkEncodings(
+  run: InputRun,
+  sources: readonly Source[],
+): Promise<Map<Source, unknown>> {
+  const refused = new Map<Source, unknown>();
+  for (const source of sources)
     try {
-      other = await contradictingEncoding(run, source, sources.length === 1);
-      if (other === undefined)
-        await ((await isTranscript(run, source)) ? checkTranscript(source) : checkText(run, source));
+      const other = await contradictingEncoding(run, source, sources.length === 1);
+      if (other !== undefined)
+        throw new Error(
+          `the text is ${other.toUpperCase()}, which --encoding ${run.options.encoding} would garble; import it without --encoding`,
+        );
+      if (await isTranscript(run, source)) await checkTranscript(run, source);
     } catch (error) {
       run.session.signal.throwIfAborted();
-      // The import itself meets any other fault, and tells of it.
-      if (error instanceof EncodingError) throw encodingRefusal(source, error);
+      if (!(error instanceof EncodingError)) throw explainReadFault(source, error);
+      refused.set(source, explainReadFault(source, error));
     }
-    if (other !== undefined)
-      throw new Error(
-        `${source.label}: the text is ${other.toUpperCase()}, which --encoding ${run.options.encoding} would garble; import it without --encoding`,
-      );
-  }
+  return refused;
 }
 
 /**
@@ -64,16 +67,12 @@ async function contradictingEncoding(
   return differs ? own : undefined;
 }
 
-async function checkText(run: InputRun, source: Source): Promise<void> {
-  const { io, signal } = run.session;
-  await using bytes = countedBytes(run, source);
-  const { layout, text } = await openText(bytes, unpackedPath(source), run.options);
-  const isFile = source.path === "-" ? io.stdin.isFile : source.realPath !== "";
-  if (isFile || layout !== "values") for await (const _ of text) signal.throwIfAborted();
-}
-
-async function checkTranscript({ realPath }: Source): Promise<void> {
+/** Other lines with characters of UTF-8 show that a line is damaged. It is then stored as the hook stores it. */
+async function checkTranscript(run: InputRun, { realPath, label }: Source): Promise<void> {
   using file = await TranscriptFile.open(realPath);
   const line = await file.firstRecordNotUtf8();
-  if (line !== undefined) throw new EncodingError(line, "is not UTF-8");
+  if (line === undefined) return;
+  const isDamaged = file.texts().some((text) => !text.includes("\ufffd") && /\P{ASCII}/u.test(text));
+  if (!isDamaged) throw new EncodingError(line, "is not UTF-8");
+  await tell(run, "bad-line", `${label}, line ${line}: damaged bytes are stored as U+FFFD`);
 }

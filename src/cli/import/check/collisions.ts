@@ -28,6 +28,12 @@ export interface Target {
   readonly options: ImportOptions;
 }
 
+export interface Collision {
+  /** Unless it is certain, the user may know that the chats are the same. */
+  readonly kind: "certain" | "several users" | "unproven";
+  readonly why: string;
+}
+
 type Reading = Pick<Session, "client" | "signal">;
 
 interface Stored {
@@ -42,33 +48,71 @@ function isChosen({ options }: Target): boolean {
 }
 
 /** Returns why the inputs collide with each other, if they do. */
-export function collisionOfInputs(target: Target): string | undefined {
-  const [first, ...later] = isChosen(target) ? [] : target.claims.filter(({ users }) => users.length > 0);
+export function collisionOfInputs(target: Target): Collision | undefined {
+  const claims = isChosen(target) ? [] : target.claims;
+  const [first, ...later] = claims.filter(({ users }) => users.length > 0);
   const known = new Set(first?.users);
   for (const { users, input } of later) {
     if (!users.some((user) => known.has(user)))
-      return `${first?.input.label} and ${input.label} give it to different users`;
+      return { kind: "certain", why: `${first?.input.label} and ${input.label} give it to different users` };
     for (const user of users) known.add(user);
   }
-  return undefined;
+  return target.options.merge === true ? undefined : doubtOfInputs(claims);
 }
 
-/** Returns why the inputs collide with what is stored, if they do. Rejects with the failure of a call. */
-export async function collisionWithStored(reading: Reading, target: Target): Promise<string | undefined> {
-  const { contextId, claims } = target;
-  if (!claims.some(({ users, mayShareId }) => users.length > 0 || mayShareId)) return undefined;
-  const stored = await readStored(reading, target);
+function doubtOfInputs(claims: readonly Claim[]): Collision | undefined {
+  const shared = claims.find(({ hasSeveralAskers }) => hasSeveralAskers);
+  if (shared !== undefined)
+    return { kind: "several users", why: `${shared.input.label} gives it to several users` };
+  const repeating = claims.find(
+    ({ chats, mayShareId, users }) => chats > 1 && mayShareId && users.length === 0,
+  );
+  if (repeating !== undefined)
+    return { kind: "unproven", why: `${repeating.input.label} has several chats with this id` };
+  const [first, ...later] = claims.filter(({ mayShareId }) => mayShareId);
+  if (first === undefined) return undefined;
+  const other = later.find(
+    ({ users, opening, input }) =>
+      (users.length === 0 || first.users.length === 0) &&
+      input.sourceId !== first.input.sourceId &&
+      !beginAlike(first.opening, opening),
+  );
+  return (
+    other && {
+      kind: "unproven",
+      why: `${first.input.label} and ${other.input.label} begin it differently, and name no common user`,
+    }
+  );
+}
+
+/**
+ * Returns why the inputs collide with what is stored, if they do. `head` are the first entries of the context. Marks the claims that
+ * may be of another chat. Rejects with the failure of a call.
+ */
+export async function collisionWithStored(
+  reading: Reading,
+  target: Target,
+  head: readonly Entry[],
+): Promise<Collision | undefined> {
+  const { contextId, claims, options } = target;
+  if (!claims.some(mayCollide)) return undefined;
+  const stored = await readStored(reading, target, head);
   if (stored === undefined) return undefined;
   for (const claim of claims) {
     const { sourceId } = claim.input;
     if (claim.users.length > 0 && stored.users.length > 0) {
       if (!hasSameUsers(stored, claim) && !(await isErased(reading, contextId, claim)))
-        return "it belongs to another user";
-    } else if (claim.mayShareId && !stored.isImported && !beginAlike(stored.opening, claim.opening))
+        return { kind: "certain", why: "it belongs to another user" };
+    } else if (stored.isImported) claim.mayBeOtherChat = claim.mayShareId && options.merge !== true;
+    else if (claim.mayShareId && !beginAlike(stored.opening, claim.opening))
       if (!(await isStored(reading, contextId, placeKey(sourceId, 1))))
-        return "an application has stored a chat there, which begins otherwise";
+        return { kind: "certain", why: "an application has stored a chat there, which begins otherwise" };
   }
   return undefined;
+}
+
+export function mayCollide({ users, mayShareId }: Claim): boolean {
+  return users.length > 0 || mayShareId;
 }
 
 /** A further user may join only a conversation that is known to be the same. */
@@ -90,11 +134,13 @@ async function isErased(reading: Reading, contextId: string, { input, entries }:
   return await hasEntries(reading, contextId, (entry) => entry.erased !== undefined && isLast(entry));
 }
 
-/** Returns undefined for a context that is no conversation or part of one, or that collects imports. Most take one call. */
-async function readStored({ client, signal }: Reading, target: Target): Promise<Stored | undefined> {
+/** Returns undefined for a context that is no conversation or part of one, or that collects imports. */
+async function readStored(
+  { client, signal }: Reading,
+  target: Target,
+  head: readonly Entry[],
+): Promise<Stored | undefined> {
   const { contextId } = target;
-  const head = await Array.fromAsync(client.get(contextId, { limit: sampleEntries, signal }));
-  if (head.length === 0) return undefined;
   const port = outlinePort(withHead(clientPort(client, { signal }), contextId, head));
   const identity = await identify(port, contextId);
   if (identity === undefined) return undefined;

@@ -13,6 +13,8 @@ export class Spool implements Disposable {
   readonly #pipe: AsyncIterator<Uint8Array>;
   #chunks = 0;
   #keeps = true;
+  /** A read that `endsWithin` has not waited for. */
+  #pending: Promise<IteratorResult<Uint8Array>> | undefined;
   #failure: Error | undefined;
 
   constructor(pipe: AsyncIterable<Uint8Array>) {
@@ -23,6 +25,19 @@ export class Spool implements Disposable {
   /** Makes the next reading the last, so that the rest of a pipe without end takes no room. */
   stopKeeping(): void {
     this.#keeps = false;
+  }
+
+  /** Reads ahead for some time at most, and tells if the pipe has ended. */
+  async endsWithin(ms: number): Promise<boolean> {
+    for (const endMs = performance.now() + ms; performance.now() < endMs;) {
+      // One promise for all reads would keep their bytes.
+      const late = Promise.withResolvers<"late">();
+      using _ = setTimeout(() => late.resolve("late"), endMs - performance.now());
+      this.#pending ??= this.#pipe.next();
+      if ((await Promise.race([this.#pending, late.promise])) === "late") break;
+      if ((await this.#next()) === undefined) return true;
+    }
+    return false;
   }
 
   /** Yields all bytes from the beginning. A reading that ends early leaves the pipe open. */
@@ -44,7 +59,8 @@ export class Spool implements Disposable {
   async #next(): Promise<Uint8Array | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
     try {
-      const next = await this.#pipe.next();
+      const next = await (this.#pending ?? this.#pipe.next());
+      this.#pending = undefined;
       if (next.done === true) return undefined;
       if (this.#keeps)
         this.#chunks += this.#database.run("INSERT INTO chunks VALUES (?)", [next.value]).changes;

@@ -9,7 +9,7 @@ import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
 import { decodeText } from "../../../system/decode-text.ts";
 import type { ImportOptions } from "../grammar.ts";
-import { type OnIrregular, readCsvRecords } from "./csv-records.ts";
+import { readCsvRecords } from "./csv-records.ts";
 import { readJsonRecords } from "./json-records.ts";
 import { peek } from "./peek.ts";
 import { LineError, parquetRemedy, type SourceRecord } from "./record.ts";
@@ -30,10 +30,9 @@ export async function* readRecords(
   source: AsyncIterable<Uint8Array>,
   path: string,
   options: ImportOptions,
-  onIrregular?: OnIrregular,
 ): AsyncGenerator<SourceRecord, void> {
   const { layout, text } = await openText(source, path, options);
-  if (layout === "rows") yield* readCsvRecords(text, options, onIrregular);
+  if (layout === "rows") yield* readCsvRecords(text, options);
   else yield* readJsonRecords(text, layout === "array");
 }
 

@@ -10,6 +10,12 @@ export interface SourceRecord {
   readonly isRow?: boolean;
   /** What the user should know about the record. */
   readonly notice?: Notice;
+  /** Why sums would misread a number of the input. The columns of a chat table have their own rules. */
+  readonly numberDoubt?: string;
+  /** True for a row that adds up others, or repeats the header. */
+  readonly isLeftOut?: boolean;
+  /** Of the first row: the first cell of a title above the header, if that has several. */
+  readonly titleCell?: string;
 }
 
 export interface Notice {

@@ -6,46 +6,79 @@
 
 import { isErrorText } from "../../../readers/formats/plain/failed-answer.ts";
 import type { Fields } from "../../../readers/formats/record-fields.ts";
+import { countNamed, isNamedApart, isNamedWhole, wordsOf } from "../../../readers/formats/vocabulary.ts";
 import { defined } from "../../../core/defined.ts";
-import { columnNames, columnsNamed } from "./names.ts";
+import { isJsonObject } from "../../../core/json-values.ts";
+import { jsonIfValid } from "../../../core/unless-thrown.ts";
+import { columnNames, columnsNamed, isAmong } from "./names.ts";
 
-type Meaning = "model" | "inputTokens" | "outputTokens" | "cost" | "error";
+type Meaning = "model" | "inputTokens" | "outputTokens" | "totalTokens" | "otherTokens" | "cost" | "error";
 
-/** As in `Cost (EUR)` or `Cost €`. Sums are in dollars. */
-const otherUnit = /\((?!(?:in )?(?:usd|(?:us)?\$)\))|(?!\$)\p{Sc}/iu;
-/** As in `Input tokens (cached)`. */
-const remarkOtherThanTotal = /\((?!total|all\b|sum\b|incl)/i;
+const otherUnit = /\((?!(?:in )?(?:usd|(?:us)?\$)\))|(?!\$)\p{Sc}|[ _](?:eur|gbp|chf|jpy|inr|cny)$/iu;
+const columnsMax = 1000;
 const groupedDigits = /^[1-9]\d{0,2}(?:[.,\s]\d{3})+$/;
 
 export class CallColumns {
-  readonly #columns: Readonly<Record<Meaning, readonly string[]>>;
+  readonly #ignored: readonly string[];
+  /** Later records of JSON may have further fields. */
+  readonly #seen = new Set<string>();
+  #columns = columnsAmong([]);
 
   /** `rows` are the first of the table. */
-  constructor(rows: readonly Fields[]) {
-    const all = [...new Set(rows.flatMap(({ members }) => [...members.keys()]))];
-    this.#columns = {
-      model: columnsNamed(all, columnNames.model),
-      inputTokens: totalsAmong(columnsNamed(all, columnNames.inputTokens)),
-      outputTokens: totalsAmong(columnsNamed(all, columnNames.outputTokens)),
-      cost: columnsNamed(all, columnNames.cost).filter((column) => !otherUnit.test(column)),
-      error: columnsNamed(all, columnNames.error),
-    };
+  constructor(rows: readonly Fields[], ignored: readonly string[]) {
+    this.#ignored = ignored;
+    for (const row of rows) this.#see(row);
   }
 
   errorOf(row: Fields): string | undefined {
+    this.#see(row);
     return this.#cells(row, "error").find(isErrorText);
   }
 
   /** Returns the members in which the reader of conversations looks for the facts of an answer. */
   membersOf(row: Fields): Record<string, unknown> {
     const error = this.errorOf(row);
-    const [input] = this.#cells(row, "inputTokens").map(countOf);
-    const [output] = this.#cells(row, "outputTokens").map(countOf);
-    // Without tokens, a model and a cost may be those of a product.
-    if ((input ?? output) === undefined || row.members.has("usage")) return defined({ error });
     const [model] = this.#cells(row, "model");
     const [cost] = this.#cells(row, "cost").map(dollarsOf);
-    return defined({ model, usage: { input_tokens: input, output_tokens: output, cost }, error });
+    const own = jsonIfValid(row.text("usage") ?? "");
+    if (isJsonObject(own)) return defined({ model, usage: { cost, ...own }, error });
+    const counts = this.#countsOf(row);
+    // Without tokens, a model and a cost may be those of a product.
+    if (counts === undefined || row.members.has("usage")) return defined({ error });
+    return defined({ model, usage: { ...counts, cost }, error });
+  }
+
+  /** Tells if the counts of an answer have the column. */
+  isCounted(column: string): boolean {
+    const { inputTokens, outputTokens, otherTokens } = this.#columns;
+    return [inputTokens[0], outputTokens[0], ...otherTokens].includes(column);
+  }
+
+  /** The parts keep their own names. Those, and the total, tell the reader whether the input includes the cache. */
+  #countsOf(row: Fields): Record<string, number | undefined> | undefined {
+    const countIn = (meaning: Meaning): number | undefined => this.#cells(row, meaning).map(countOf)[0];
+    const [input, output] = [countIn("inputTokens"), countIn("outputTokens")];
+    if ((input ?? output) === undefined) return undefined;
+    const parts = this.#columns.otherTokens.flatMap((column) => {
+      const count = countOf(row.text(column)?.trim() ?? "");
+      return count ? [[wordsOf(column).trim().replaceAll(" ", "_"), count] as const] : [];
+    });
+    if (parts.length === 0) return { input_tokens: input, output_tokens: output };
+    const isWhole =
+      this.#columns.inputTokens.some(isNamedWhole) && parts.some(([name]) => isNamedApart(name));
+    return {
+      [isWhole ? "prompt_tokens" : "input_tokens"]: input,
+      output_tokens: output,
+      ...Object.fromEntries(parts),
+      total_tokens: countIn("totalTokens"),
+    };
+  }
+
+  #see({ members }: Fields): void {
+    const known = this.#seen.size;
+    for (const name of members.keys()) if (this.#seen.size < columnsMax) this.#seen.add(name);
+    if (this.#seen.size > known)
+      this.#columns = columnsAmong([...this.#seen].filter((column) => !isAmong(column, this.#ignored)));
   }
 
   #cells(row: Fields, meaning: Meaning): string[] {
@@ -53,10 +86,35 @@ export class CallColumns {
   }
 }
 
-/** Returns all columns if none is known to be a total. */
-function totalsAmong(columns: readonly string[]): readonly string[] {
-  const totals = columns.filter((column) => !remarkOtherThanTotal.test(column));
-  return totals.length > 0 ? totals : columns;
+function columnsAmong(all: readonly string[]): Readonly<Record<Meaning, readonly string[]>> {
+  const counting = Map.groupBy(all, tokenMeaningOf);
+  return {
+    model: columnsNamed(all, columnNames.model),
+    inputTokens: counting.get("inputTokens") ?? [],
+    outputTokens: counting.get("outputTokens") ?? [],
+    totalTokens: counting.get("totalTokens") ?? [],
+    otherTokens: counting.get("otherTokens") ?? [],
+    cost: columnsNamed(all, columnNames.cost).filter((column) => !hasOtherUnit(column)),
+    error: columnsNamed(all, columnNames.error),
+  };
+}
+
+function tokenMeaningOf(column: string): Meaning | undefined {
+  const count = countNamed(column);
+  if (count === "detail") return undefined;
+  if (count === "total") return "totalTokens";
+  if (count === "input" || count === "output") return `${count}Tokens`;
+  if (count !== undefined && count !== "unknown") return "otherTokens";
+  // As in `INPUTTOKENS`, or `Input tokens (all models)`.
+  if (/\((?!total|all\b|sum\b|incl)/i.test(column)) return undefined;
+  return (["inputTokens", "outputTokens"] as const).find(
+    (side) => columnsNamed([column], columnNames[side]).length > 0,
+  );
+}
+
+/** As in `Cost (EUR)` or `Cost €`. Sums are in dollars. */
+export function hasOtherUnit(column: string): boolean {
+  return otherUnit.test(column);
 }
 
 /** A count has no fraction, so `1.200` is 1200. */

@@ -11,6 +11,7 @@ import { Fields } from "../../../readers/formats/record-fields.ts";
 import { compactJson } from "../../../core/json-lines/compact-json.ts";
 import { CallColumns } from "./call-columns.ts";
 import { embeddedMessageOf, type Layout, type PairForm, type SpokenForm } from "./layout.ts";
+import { columnNames, columnsNamed } from "./names.ts";
 
 export interface RowMessage {
   readonly key: string;
@@ -35,7 +36,7 @@ export class ChatTable {
   readonly grouping: Grouping;
   /** True if the rows have `role` and `content` already. They keep their keys, and the contexts that their ids give. */
   readonly hasMessages: boolean;
-  readonly #calls: CallColumns;
+  readonly calls: CallColumns;
   readonly #stem: string | undefined;
   /** True if the user column names the author of each row, and so the staff too. */
   readonly #namesAuthors: boolean;
@@ -44,7 +45,7 @@ export class ChatTable {
   constructor(layout: Layout, rows: readonly Fields[], stem: string | undefined) {
     this.layout = layout;
     this.#stem = stem;
-    this.#calls = new CallColumns(rows);
+    this.calls = new CallColumns(rows, layout.ignored);
     this.hasMessages = layout.form.kind === "spoken" && layout.form.content === undefined;
     const namesOf = (role: string): (string | undefined)[] =>
       rows.filter((row) => this.roleOf(row) === role).map((row) => cellOf(row, layout.user));
@@ -59,12 +60,19 @@ export class ChatTable {
 
   /** Returns undefined for a row that names no conversation. Ids outlast an erasure, so a user's name is hashed. */
   conversationOf(row: Fields): string | undefined {
-    const { form, conversation, user, times } = this.layout;
+    const { form, conversation, qualifiers, user, times } = this.layout;
     if (this.grouping === "row" && form.kind === "pair")
       return hashedName(
         "row",
         JSON.stringify([...times, form.question, form.answer].map((column) => row.text(column))),
       );
+    if (qualifiers.length > 0) {
+      const names = [conversation, ...qualifiers].map((column) => {
+        const cell = cellOf(row, column);
+        return cell !== undefined && column === user ? hashedName("user", cell) : cell;
+      });
+      return names.includes(undefined) ? undefined : names.join("/");
+    }
     if (this.hasMessages && this.#hasUsualIds()) {
       const id = row.text(conversation ?? "") ?? row.usual(conversationIdNames)[0];
       if (id !== undefined || this.grouping !== "user") return id;
@@ -100,6 +108,51 @@ export class ChatTable {
     return form.kind === "spoken" && this.#knownRoleOf(row, form) === undefined
       ? row.text(form.role)
       : undefined;
+  }
+
+  hasMessage(row: Fields): boolean {
+    return this.hasMessages ? this.roleOf(row) !== undefined : this.messagesOf(row) !== noMessage;
+  }
+
+  /** Returns the column of the speaker or the text, if a short row of CSV has no cell for it. */
+  lackingColumnOf({ members }: Fields): string | undefined {
+    const { form } = this.layout;
+    const needed =
+      form.kind === "spoken"
+        ? [form.role, form.content]
+        : [form.kind === "pair" ? form.question : form.content];
+    return needed.find((column) => column !== undefined && !column.includes(".") && !members.has(column));
+  }
+
+  /**
+   * Returns a column that may tell apart the chats which these rows would join. It changes within a conversation, but not from a
+   * question to its answer.
+   */
+  possibleConversationColumn(rows: readonly Fields[]): string | undefined {
+    if (this.grouping === "column" || this.grouping === "row") return undefined;
+    const chats = [...Map.groupBy(rows, (row) => this.conversationOf(row)).values()].map((chat) =>
+      chat.flatMap((row, at) => {
+        const before = chat[at - 1];
+        return before === undefined
+          ? []
+          : [{ before, row, isAnswer: this.roleOf(row) === "assistant" && this.roleOf(before) === "user" }];
+      }),
+    );
+    const steps = chats.flat();
+    const answers = steps.filter(({ isAnswer }) => isAnswer);
+    return this.layout.others.find((column) => {
+      const changes = ({ before, row }: (typeof steps)[number]): boolean =>
+        before.text(column) !== row.text(column);
+      const values = new Set(rows.map((row) => row.text(column)));
+      const isKept =
+        answers.length > 0 ? answers.filter(changes).length <= answers.length / 2 : values.size < rows.length;
+      return (
+        !values.has(undefined) &&
+        columnsNamed([column], columnNames.model).length === 0 &&
+        isKept &&
+        steps.some(changes)
+      );
+    });
   }
 
   /** A row without a message gives a plain record. */
@@ -176,12 +229,12 @@ export class ChatTable {
 
   /** An answer that has failed needs no text. */
   #contentOf(row: Fields, column: string, role: string | undefined): string | undefined {
-    const hasFailed = role === "assistant" && this.#calls.errorOf(row) !== undefined;
+    const hasFailed = role === "assistant" && this.calls.errorOf(row) !== undefined;
     return contentOf(row, column) ?? (hasFailed ? '""' : undefined);
   }
 
   #setCall(members: Members, row: Fields): void {
-    for (const [name, value] of Object.entries(this.#calls.membersOf(row)))
+    for (const [name, value] of Object.entries(this.calls.membersOf(row)))
       replace(members, name, JSON.stringify(value));
   }
 
@@ -190,7 +243,7 @@ export class ChatTable {
     const user = role === "user" || !this.#namesAuthors ? cellOf(row, column) : undefined;
     const present = userMembers.filter((name) => members.has(name) && row.text(name) !== undefined);
     if (user === undefined) {
-      if (!this.hasMessages) for (const name of present) setAside(members, name);
+      if (!this.hasMessages || this.#namesAuthors) for (const name of present) setAside(members, name);
     } else if (row.text(present[0] ?? "user_id") !== user) replace(members, "user_id", JSON.stringify(user));
   }
 }
@@ -198,6 +251,11 @@ export class ChatTable {
 /** The name lacks that of the file, so that the next export finds its conversations. */
 function hashedName(grouping: Grouping, text: string): string {
   return `${grouping}-${hash("sha256", text).slice(0, 16)}`;
+}
+
+/** Tells if several chats may have this id: it stands for an empty cell, or a spreadsheet has rounded it. */
+export function isLostId(id: string): boolean {
+  return missingValue.test(id.trim()) || /^\d(?:[.,]\d+)?E\+\d+$/.test(id);
 }
 
 function cellOf(row: Fields, column: string | undefined): string | undefined {

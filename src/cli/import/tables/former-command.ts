@@ -18,7 +18,7 @@ import { EarlierImport } from "./earlier-import.ts";
 import { hasChatFlags } from "./layout.ts";
 import { TableReader } from "./table-reader.ts";
 
-/** Returns the cause and its remedy; undefined if the table may become conversations. */
+/** Returns the cause and its remedy; undefined if the table may become conversations. Throws an Error if the token may not store them. */
 export async function whyRowsStay(
   { session, options }: { readonly session: Session; readonly options: ImportOptions },
   usual: Recognized,
@@ -34,7 +34,9 @@ export async function whyRowsStay(
   const scopes = await scopesOf(session);
   if (!covers(scopes, onContext("append", former))) return undefined;
   if (!covers(scopes, onContext("append", own)))
-    return `the token may not append to ${quote(own)}; for conversations give a --prefix that it may append to`;
+    throw new Error(
+      `the token may not append to ${quote(own)}; give a --prefix that it may append to, or --shape records to store the rows as they are`,
+    );
   if (table.hasMessages)
     return former !== own || covers(scopes, onContext("read", former))
       ? undefined

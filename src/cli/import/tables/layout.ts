@@ -10,7 +10,7 @@ import { Fields } from "../../../readers/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { ImportOptions } from "../grammar.ts";
-import { columnNames, columnsNamed, looseName } from "./names.ts";
+import { columnNames, columnsNamed, isAmong, looseName } from "./names.ts";
 import { isDate } from "./row-time.ts";
 import { Speakers } from "./speakers.ts";
 
@@ -43,6 +43,8 @@ type Form = SpokenForm | PairForm | EmbeddedForm;
 export interface Layout {
   readonly form: Form;
   readonly conversation: string | undefined;
+  /** The further columns of a conversation's id, if a flag names several. */
+  readonly qualifiers: readonly string[];
   readonly user: string | undefined;
   readonly times: readonly string[];
   /** The column that numbers the messages of a conversation. */
@@ -50,6 +52,8 @@ export interface Layout {
   readonly id: string | undefined;
   /** The columns without a known meaning. */
   readonly others: readonly string[];
+  /** As the flag names them. */
+  readonly ignored: readonly string[];
 }
 
 /** What a table has beside its messages. The more it has, the less their columns must prove. */
@@ -77,10 +81,12 @@ export function hasChatFlags(options: ImportOptions): boolean {
 
 /** Returns undefined for a table that is no chat. Throws an Error if the flags do not fit it. */
 export function layoutOf(rows: readonly Fields[], options: ImportOptions): Layout | undefined {
-  const table = new Sample(rows);
-  const conversation =
-    table.given(options.conversationField, "--conversation-field") ??
-    table.named(columnNames.conversation)[0];
+  const { ignoreField: ignored = [] } = options;
+  const table = new Sample(rows, ignored);
+  const [conversation = table.named(columnNames.conversation)[0], ...qualifiers] = table.givenList(
+    options.conversationField,
+    "--conversation-field",
+  );
   const givenUser = table.given(options.userField, "--user-field");
   const users = table.named(columnNames.user);
   const isChat = hasChatFlags(options) || options.shape === "messages";
@@ -97,9 +103,26 @@ export function layoutOf(rows: readonly Fields[], options: ImportOptions): Layou
   const times = givenTime === undefined ? timeColumnsOf(table, form) : [givenTime];
   const [position] = table.named(columnNames.position);
   const id = options.idField ?? table.named(columnNames.id)[0];
-  const known = new Set([...taken, ...times, conversation, user, position]);
+  const known = new Set([...taken, ...times, conversation, ...qualifiers, user, position]);
   const others = table.columns.filter((name) => !known.has(name));
-  return { form, conversation, user, times, position, id, others };
+  return { form, conversation, qualifiers, user, times, position, id, others, ignored };
+}
+
+/** Throws an Error for a table that has the columns of a chat, but whose speakers tell no side. */
+export function refuseUnknownSpeakers(rows: readonly Fields[], options: ImportOptions): void {
+  const table = new Sample(rows, options.ignoreField ?? []);
+  const [role] = table.named(columnNames.role);
+  const hasChatColumns = [columnNames.conversation, columnNames.content].every(
+    (names) => table.named(names).length > 0,
+  );
+  if (role === undefined || !hasChatColumns || table.named(columnNames.log).length > 0) return;
+  const cells = [...new Set(rows.flatMap((row) => row.text(role) ?? []))];
+  const speakers = new Speakers(role, options, cells);
+  if (cells.some((cell) => speakers.roleOf(cell, undefined) !== undefined)) return;
+  const names = cells.slice(0, 5).map((cell) => quote(cell));
+  throw new Error(
+    `the table looks like a chat, but column ${quote(role)} tells no side: ${names.join(", ")}; name one side with --assistant-role or --user-role, or give --shape records`,
+  );
 }
 
 /** Returns the message in a cell, and its role; undefined if the cell has something else. */
@@ -217,7 +240,11 @@ function pairFormOf(
   const hasWords = [question, answer].every(
     (column) => table.shareOf((row) => wording.test(row.text(column) ?? "")) >= 0.5,
   );
-  const fits = isChat || (hasWords && (namesSpeaker || ((hasChats || isDated) && !isLog)));
+  const hasOwnedChats = hasChats && user !== undefined && user !== question;
+  const fits =
+    isChat ||
+    (hasWords && namesSpeaker) ||
+    (!isLog && (hasOwnedChats || (hasWords && (hasChats || isDated))));
   return fits ? { kind: "pair", question, answer } : undefined;
 }
 
@@ -226,7 +253,7 @@ class Sample {
   readonly rows: readonly Fields[];
   readonly columns: readonly string[];
 
-  constructor(rows: readonly Fields[]) {
+  constructor(rows: readonly Fields[], ignored: readonly string[]) {
     this.rows = rows;
     const outer = [...new Set(rows.flatMap(({ members }) => [...members.keys()]))];
     const inner = columnsNamed(outer, columnNames.person).flatMap((person) =>
@@ -234,7 +261,7 @@ class Sample {
         Array.from(new Fields(members.get(person) ?? "").members.keys(), (name) => `${person}.${name}`),
       ),
     );
-    this.columns = [...new Set([...outer, ...inner])];
+    this.columns = [...new Set([...outer, ...inner])].filter((column) => !isAmong(column, ignored));
   }
 
   get columnsText(): string {
@@ -253,6 +280,14 @@ class Sample {
     const column = this.columns.find((each) => looseName(each) === looseName(name));
     if (column === undefined) throw new Error(`${flag} ${quote(name)} names no column; ${this.columnsText}`);
     return column;
+  }
+
+  /** Like `given`, for names that are separated by commas. */
+  givenList(names: string | undefined, flag: string): string[] {
+    if (names === undefined) return [];
+    return (this.columns.includes(names) ? [names] : names.split(",")).flatMap(
+      (name) => this.given(name, flag) ?? [],
+    );
   }
 
   /** Tells if a column of speakers names people. One with two values names the sides. */

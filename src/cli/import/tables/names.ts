@@ -4,6 +4,8 @@
  * @module
  */
 
+import { quote } from "../../../core/errors.ts";
+
 function words(text: string): readonly string[] {
   return text.trim().split(/\s+/);
 }
@@ -74,10 +76,10 @@ export const columnNames = {
   /** In JSON, these may be objects with a type and an id. */
   person: words("author sender customer visitor requester"),
   id: words("id messageid"),
-  model: words("model modelname modelid aimodel llmmodel llm"),
+  model: words("model modelname modelid aimodel llmmodel llm modelused engine deployment deploymentname"),
   inputTokens: words("inputtokens prompttokens tokensin tokensinput"),
   outputTokens: words("outputtokens completiontokens tokensout tokensoutput"),
-  cost: combined("cost aicost llmcost", ["usd", ""]),
+  cost: combined("cost aicost llmcost totalcost tokencost responsecost", ["usd", "inusd", ""]),
   error: words("errormessage errortext error"),
 } as const;
 
@@ -110,8 +112,22 @@ export function columnsNamed(columns: readonly string[], names: readonly string[
   return names.flatMap((name) => byName.get(name) ?? []);
 }
 
+export function isAmong(column: string, names: readonly string[]): boolean {
+  // A remark in brackets tells `Cost (EUR)` from `Cost (USD)`.
+  return names.some(
+    (name) =>
+      name === column ||
+      (!name.includes("(") && !column.includes("(") && looseName(name) === looseName(column)),
+  );
+}
+
 export function isChatHeader(cells: readonly string[]): boolean {
   const has = (...lists: (readonly string[])[]): boolean => columnsNamed(cells, lists.flat()).length > 0;
   const { conversation, role, content, answer, possibleAnswer } = columnNames;
   return has(conversation, role) && has(content, answer, possibleAnswer);
+}
+
+/** Returns a sentence that begins with `when`. */
+export function ignoreRemedy(columns: readonly string[], when: string): string {
+  return `${when}, give --ignore-field ${quote(columns.join(","))}`;
 }

@@ -16,7 +16,7 @@ import type { Source } from "../source.ts";
 import { ChatTable } from "./chat-table.ts";
 import { EarlierImport } from "./earlier-import.ts";
 import { whyRowsStay } from "./former-command.ts";
-import { hasChatFlags, layoutOf } from "./layout.ts";
+import { hasChatFlags, layoutOf, refuseUnknownSpeakers } from "./layout.ts";
 import { isChatHeader } from "./names.ts";
 import { TableReader } from "./table-reader.ts";
 
@@ -35,7 +35,7 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
   const { session, options, source, tell } = job;
   let [count, length, isLive] = [0, 0, false];
   const { head, all } = await peek(usual.records, (record) => {
-    if (count === 0) isLive = mayNeverEnd(job, record);
+    if (count === 0) isLive = isPipedLog(job, record);
     count += 1;
     length += record.json.length;
     return isLive || count >= sampleRowsMax || length >= sampleLengthMax;
@@ -44,6 +44,7 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
   const [first] = head;
   const rows = head.map(({ json }) => new Fields(json));
   const layout = layoutOf(rows, options);
+  if (layout === undefined && !isLive && !hasRecordFlags(options)) refuseUnknownSpeakers(rows, options);
   if (first === undefined || layout === undefined) return plain;
   const table = new ChatTable(layout, rows, source.stem);
   if (!table.hasMessages && !isAskedFor(options, table) && (isLive || hasRecordFlags(options))) {
@@ -64,12 +65,20 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
   const cause = await whyRowsStay(job, usual, table, first);
   if (cause !== undefined) {
     await tell("chat-table", `${source.label}: the rows are stored as they are, since ${cause}`);
-    if (table.hasMessages && table.grouping === "none") await tellGrouping(job, table);
+    if (table.hasMessages && table.grouping === "none") await checkGrouping(job, table, rows);
     return plain;
   }
   const { earlier, isElsewhere } = await findEarlierImport(job, usual, table, first);
   if (isElsewhere && !isAskedFor(options, table)) {
-    await tell("imported-before", `${source.label}: ${staysText(earlier, table)}`);
+    const [context, flag] = [quote(earlier.contextId), conversationsFlag(table)];
+    if (!earlier.isReadable)
+      throw new Error(
+        `the token may not read whether an earlier import stored this chat table in ${context}; give ${flag} for a conversation of each chat, or --shape records to store the rows as they are`,
+      );
+    await tell(
+      "imported-before",
+      `${source.label}: an earlier import stored this chat table in ${context}, and new rows go there too; for a conversation of each chat, import it with ${flag}, and then erase ${context}`,
+    );
     return plain;
   }
   if (isElsewhere && earlier.hasUnknownErasures)
@@ -81,11 +90,11 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
       "imported-before",
       `${source.label}: the rows of an earlier import remain in ${quote(earlier.contextId)}; erase them there, or an erasure of a user may miss them`,
     );
-  await tellGrouping(job, table);
-  const reader = new TableReader(table, options);
+  await checkGrouping(job, table, rows);
+  const reader = new TableReader(table, options, isLive);
   async function* records({ json, isRow }: SourceRecord): AsyncGenerator<SourceRecord, void> {
     const kept = isElsewhere ? withoutErased(job, all, earlier) : all;
-    yield* isLive
+    yield* source.mayNeverEnd === true && isLive
       ? reader.unsorted(kept)
       : reader.sorted(kept, table.hasMessages && isRow !== true, session.signal);
     for (const [notice, message] of reader.notices) await tell(notice, `${source.label}, ${message}`);
@@ -114,8 +123,8 @@ export function hasRecordFlags({ context, contextField, key, keyField }: ImportO
   return (context ?? contextField ?? key ?? keyField) !== undefined;
 }
 
-/** A piped log is stored as it arrives. A piped table is read to its end. */
-function mayNeverEnd({ source, options }: TableImport, { json, isRow }: SourceRecord): boolean {
+/** A piped log is stored as it arrives, unless it ends soon. A piped table is read to its end. */
+function isPipedLog({ source, options }: TableImport, { json, isRow }: SourceRecord): boolean {
   if (source.realPath !== "" || hasChatFlags(options)) return false;
   const first = new Fields(json);
   if (isMessage(first)) return isRow !== true;
@@ -153,23 +162,27 @@ async function findEarlierImport(
   return { earlier, isElsewhere: !current.isReadable };
 }
 
-function staysText({ contextId, isReadable }: EarlierImport, { hasMessages, layout }: ChatTable): string {
-  const columnFlag =
-    layout.conversation === undefined
-      ? `--user-field ${quote(layout.user ?? "")}`
-      : `--conversation-field ${quote(layout.conversation)}`;
-  const flag = hasMessages ? columnFlag : "--shape messages";
-  const context = quote(contextId);
-  return isReadable
-    ? `an earlier import stored this chat table in ${context}, and new rows go there too; for a conversation of each chat, import it with ${flag}, and then erase ${context}`
-    : `all rows of this chat table go to ${context}, since the token may not read whether an earlier import stored them there; for a conversation of each chat give ${flag}`;
+/** Returns the flag that asks for a conversation of each chat. */
+function conversationsFlag({ hasMessages, layout }: ChatTable): string {
+  if (!hasMessages) return "--shape messages";
+  return layout.conversation === undefined
+    ? `--user-field ${quote(layout.user ?? "")}`
+    : `--conversation-field ${quote(layout.conversation)}`;
 }
 
-async function tellGrouping(
+/** Throws an Error if a column may tell apart the chats that would be joined. */
+async function checkGrouping(
   { options, source, tell }: TableImport,
-  { grouping, layout, hasMessages }: ChatTable,
+  table: ChatTable,
+  rows: readonly Fields[],
 ): Promise<void> {
+  const { grouping, layout, hasMessages } = table;
   if (grouping === "column" || (options.context ?? options.contextField) !== undefined) return;
+  const column = options.merge === true ? undefined : table.possibleConversationColumn(rows);
+  if (column !== undefined)
+    throw new Error(
+      `no known column tells the chats apart; if ${quote(column)} or another does, name it with --conversation-field. Otherwise give --merge`,
+    );
   const messageMembers = [
     "id",
     "text",

@@ -66,11 +66,6 @@ export class RowSorter implements Disposable {
     this.#insertRecord.run(JSON.stringify(record));
   }
 
-  /** Returns the reading of the dates that keeps them closer together. */
-  denserDateOrder(): DateOrder {
-    return this.#number("SELECT max(mdy) - min(mdy) < max(dmy) - min(dmy) FROM keys") === 1 ? "mdy" : "dmy";
-  }
-
   /** Call it after the last row. Returns false if the rows stay as they are. */
   sort({ dateOrder: time, hasPositions, prefersOwnOrder }: SortOptions): boolean {
     const steps = this.#steps(time, "PARTITION BY conversation");

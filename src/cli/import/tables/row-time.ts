@@ -1,12 +1,12 @@
 /**
- * The time of a chat table's row, in the spellings of spreadsheets and help desks. Other records keep the narrower rules of
- * `isoTimeOf`, since the server would refuse a stored one whose metadata has changed.
+ * The time of a row, in the spellings of spreadsheets and help desks.
  *
  * @module
  */
 
 import type { Fields } from "../../../readers/formats/record-fields.ts";
 import { dayMs } from "../../../core/time-text.ts";
+import { isMissing } from "../read/csv-cells.ts";
 import { type DateOrder, isoTimeOf } from "../source-time.ts";
 
 const months = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
@@ -18,21 +18,37 @@ const spelledDates = [
   /^(?<year>\d{4})[/.-](?<month>\d\d?)[/.-](?<day>\d\d?)(?:,? (?<clock>.+))?$/,
 ];
 /** The days from 1982 to 2064, as a spreadsheet counts them. */
-const serialDay = /^[345]\d{4}[.,]\d+$/;
+const serialDay = /^[345]\d{4}(?:[.,]\d+)?$/;
 const serialDayOf1970 = 25_569;
 const timeLengthMax = 80;
 
-export function isClock(text: string): boolean {
+function isClock(text: string): boolean {
   return /^\d\d?:\d\d/.test(text);
+}
+
+/** False for a text that tells no day in any spelling: a time of day, a duration, or a word for an empty cell. */
+export function mayNameDay(text: string): boolean {
+  return (
+    !isMissing(text) && !/^(?:\d\d?:[\d:.,]+ ?(?:[ap]\.?m\.?)?|\d{1,4}(?:[.,]\d+)?(?: ?m?s)?)$/i.test(text)
+  );
 }
 
 export function isDate(text: string): boolean {
   return (rowTimeOf(text, "dmy") ?? rowTimeOf(text, "mdy")) !== undefined;
 }
 
+/** Takes a number that may be a day of a spreadsheet. In a column such as `time`, it may be a duration. */
+export function mayBeDuration(column: string, text: string): boolean {
+  return serialDay.test(text) && !/date|datum|created|sent|stamp/i.test(column);
+}
+
 /** Joins a date and a time of day that have a column each. Otherwise it prefers the first cell that is a time. */
 export function timeTextOf(row: Fields, columns: readonly string[]): string | undefined {
-  const cells = columns.flatMap((column) => row.text(column)?.trim() ?? []);
+  const cells = columns.flatMap((column) => {
+    const cell = row.text(column)?.trim();
+    // With a fraction, the number is a day and its time.
+    return cell === undefined || (mayBeDuration(column, cell) && !/[.,]/.test(cell)) ? [] : cell;
+  });
   if (cells.length < 2) return cells[0];
   const date = cells.find(isDate);
   const clock = cells.find(isClock);

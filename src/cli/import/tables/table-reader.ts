@@ -7,16 +7,16 @@
 import { type Draft, jsonContents, type RecordKind } from "../../../readers/formats/import-shape.ts";
 import { chatsPrefix, isLongId } from "../../../readers/formats/plain/import.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
-import { asError, quote } from "../../../core/errors.ts";
+import { quote } from "../../../core/errors.ts";
 import { fieldTimeNs } from "../../../core/field-time.ts";
 import type { ImportOptions } from "../grammar.ts";
-import { unreadableTimeText } from "../entry-maker.ts";
-import { writtenTimeName } from "../fingerprint.ts";
+import { DateOrderFinder, unreadableTimeText } from "../date-order.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";
 import { type DateOrder, isDayOrMonthFirst } from "../source-time.ts";
-import type { ChatTable } from "./chat-table.ts";
+import { type ChatTable, isLostId } from "./chat-table.ts";
 import { type RowKeys, RowSorter } from "./row-sorter.ts";
-import { isClock, rowTimeOf, timeTextOf } from "./row-time.ts";
+import { mayNameDay, rowTimeOf, timeTextOf } from "./row-time.ts";
+import { ignoreRemedy, isAmong } from "./names.ts";
 import { UnusedColumns } from "./unused-columns.ts";
 
 export class TableReader {
@@ -29,63 +29,47 @@ export class TableReader {
   readonly #unused: UnusedColumns;
   #kind: RecordKind;
   /** A piped log is meant to continue its conversations. */
-  #isLive = false;
-  #dateOrder: DateOrder | undefined;
-  /** The first date that can be read in two ways. */
-  #ambiguous: LineError | undefined;
+  readonly #isPipedLog: boolean;
+  readonly #dates: DateOrderFinder;
 
-  constructor(table: ChatTable, options: ImportOptions) {
+  constructor(table: ChatTable, options: ImportOptions, isPipedLog: boolean = false) {
     this.#table = table;
     this.#options = options;
-    this.#unused = new UnusedColumns(table);
-    this.#dateOrder = options.dateOrder;
+    this.#isPipedLog = isPipedLog;
+    this.#unused = new UnusedColumns(table, options);
+    this.#dates = new DateOrderFinder(options.dateOrder);
     // Without times, only its place tells a message of a log from an equal one in another log.
     this.#kind = table.hasMessages && table.layout.times.length === 0 ? "message" : "table";
   }
 
-  /** Reads all records before it yields the first. A fault comes after the rows before it, unless later rows belong before them. */
+  /** Reads all records before it yields the first message. Throws {@link LineError}. */
   async *sorted(
     records: AsyncIterable<SourceRecord>,
     isLog: boolean,
     signal: AbortSignal,
   ): AsyncGenerator<SourceRecord, void> {
     using sorter = new RowSorter();
-    let fault: Error | undefined;
-    try {
-      for await (const record of records) {
-        signal.throwIfAborted();
-        sorter.add(record, this.#survey(record));
-      }
-    } catch (error) {
+    for await (const record of records) {
       signal.throwIfAborted();
-      fault = asError(error);
+      if (record.isLeftOut === true) yield record;
+      else sorter.add(record, this.#survey(record));
     }
-    if (this.#ambiguous !== undefined && this.#dateOrder === undefined) {
-      if (this.#options.timeField !== undefined) throw this.#ambiguous;
-      this.#tell(
-        "time",
-        this.#ambiguous.line,
-        `${this.#ambiguous.message}. Such records are stored without meta.time`,
-      );
-    }
-    for (const notice of this.#unused.notices()) this.#tell(...notice);
     const isReordered = sorter.sort({
-      dateOrder: this.#dateOrder ?? sorter.denserDateOrder(),
+      dateOrder: this.#dates.settle(),
       hasPositions: this.#table.layout.position !== undefined,
       prefersOwnOrder: isLog,
     });
     if (isReordered) this.#kind = "table";
     this.hasMovedFirstRow = !sorter.keepsFirstRow();
-    if (fault === undefined || !isReordered) yield* sorter.records();
-    if (fault !== undefined) throw fault;
+    yield* sorter.records();
   }
 
   /** Yields each record as it arrives, for a pipe that may never end. */
   async *unsorted(records: AsyncIterable<SourceRecord>): AsyncGenerator<SourceRecord, void> {
-    this.#isLive = true;
     let previous: RowKeys | undefined;
     for await (const record of records) {
       const keys = this.#survey(record);
+      this.#dates.settle();
       if (
         keys.conversation === previous?.conversation &&
         (keys.times.dmy ?? Infinity) < (previous.times.dmy ?? 0)
@@ -93,20 +77,18 @@ export class TableReader {
         this.#tell(
           "order",
           record.line,
-          "the message is older than the one before it; piped messages keep their order, and those of a file are sorted",
+          "the message is older than the one before it; the messages of a pipe that stays open keep their order, and those of a file are sorted",
         );
       previous = keys;
       yield record;
     }
-    if (this.#ambiguous !== undefined) this.#tell("time", this.#ambiguous.line, this.#ambiguous.message);
-    for (const notice of this.#unused.notices()) this.#tell(...notice);
   }
 
   draftsOf(rowJson: string): Draft[] {
     const fields = new Fields(rowJson);
     const context = this.#table.contextOf(fields);
     const { metadata: timeMetadata, otherTimes } = this.#timeOf(fields);
-    const mayShareId = !this.#isLive && !isLongId(this.#table.conversationOf(fields) ?? "");
+    const mayShareId = !this.#isPipedLog && !isLongId(this.#table.conversationOf(fields) ?? "");
     const mayBeStoredAsRow = this.#kind === "message" || this.#options.shape === "messages";
     return this.#table.messagesOf(fields).map(({ key, json }) => {
       const { payload, metadata } = jsonContents(json ?? rowJson);
@@ -126,41 +108,45 @@ export class TableReader {
     });
   }
 
-  /** One export may have a date that tells whether the day comes first, and the next may not. */
+  /** Earlier versions stored a date as it is written, if they could not tell whether the day comes first. */
   #timeOf(row: Fields): Required<Pick<Draft, "metadata" | "otherTimes">> {
-    const text = timeTextOf(row, this.#table.layout.times) ?? "";
-    const time = rowTimeOf(text, this.#dateOrder);
-    if (time !== undefined) return { metadata: { time }, otherTimes: isDayOrMonthFirst(text) ? [text] : [] };
-    const readings = [rowTimeOf(text, "dmy"), rowTimeOf(text, "mdy")].filter((each) => each !== undefined);
-    if (readings.length === 0) return { metadata: {}, otherTimes: [] };
-    return { metadata: { [writtenTimeName]: text }, otherTimes: [text, ...readings] };
+    const { times, ignored } = this.#table.layout;
+    // An import without the flag may have read the times of an ignored column.
+    const columns =
+      times.length > 0 ? times : [...row.members.keys()].filter((name) => isAmong(name, ignored));
+    const text = timeTextOf(row, columns) ?? "";
+    const time = rowTimeOf(text, this.#dates.settle());
+    if (time === undefined) return { metadata: {}, otherTimes: [] };
+    if (times.length === 0) return { metadata: {}, otherTimes: [text, time] };
+    return { metadata: { time }, otherTimes: isDayOrMonthFirst(text) ? [text] : [] };
   }
 
-  /** Notes what is doubtful about a row, and returns what it is sorted by. */
-  #survey({ json, line }: SourceRecord): RowKeys {
+  /** Returns what a row is sorted by. Throws {@link LineError} if its meaning is in doubt. */
+  #survey({ json, line, isRow }: SourceRecord): RowKeys {
     const table = this.#table;
     const row = new Fields(json);
-    const { context, contextField } = this.#options;
+    const { context, contextField, merge } = this.#options;
     const conversation = contextField === undefined ? table.conversationOf(row) : row.text(contextField);
     const role = table.roleOf(row);
-    if ((conversation ?? context) === undefined && role !== undefined && table.grouping !== "none")
-      this.#tell(
-        "unassigned",
+    if (
+      (conversation ?? context ?? merge) === undefined &&
+      table.grouping !== "none" &&
+      table.hasMessage(row)
+    )
+      throw new LineError(
         line,
-        "the row names no conversation; all such rows become one conversation, whoever wrote them. Fill in their cells, or name another column with --conversation-field",
+        "the row names no conversation; fill in its cell, name another column with --conversation-field, or give --merge to make one conversation of all such rows",
       );
-    this.#unused.see(row, json, line);
-    const speaker = table.unknownSpeakerOf(row);
-    const isAsGiven =
-      (this.#options.userRole ?? this.#options.assistantRole) !== undefined && role !== speaker;
-    if (speaker !== undefined && role !== undefined && !isAsGiven) {
-      const outcome = role === speaker.trim() ? "are neither user nor assistant" : `count as the ${role}`;
-      this.#tell(
-        "speakers",
+    if (conversation !== undefined && (context ?? merge) === undefined && isLostId(conversation))
+      throw new LineError(
         line,
-        `unknown speakers such as ${quote(speaker)} ${outcome}; --user-role and --assistant-role say who is who`,
+        `the conversation's id ${quote(conversation)} is a placeholder or a rounded number, so several chats may have it; put in the whole id, name another column with --conversation-field, or give --merge if equal ids do mean one chat`,
       );
-    }
+    const lacking = isRow === true ? table.lackingColumnOf(row) : undefined;
+    if (lacking !== undefined)
+      throw new LineError(line, `the row ends before its cell for ${quote(lacking)}; add the missing cells`);
+    this.#unused.check(row, json, line);
+    this.#checkSpeaker(row, role, line);
     const number = Number(row.text(table.layout.position ?? table.layout.id ?? ""));
     return {
       conversation: conversation ?? "",
@@ -170,22 +156,27 @@ export class TableReader {
     };
   }
 
+  #checkSpeaker(row: Fields, role: string | undefined, line: number): void {
+    const speaker = this.#table.unknownSpeakerOf(row);
+    if (speaker === undefined || role === undefined) return;
+    const remedy = "--user-role and --assistant-role say who is who";
+    const isAsked = (this.#options.userRole ?? this.#options.assistantRole) !== undefined;
+    const keepsName = role === speaker.trim();
+    if (keepsName && !isAsked && !this.#table.hasMessages)
+      throw new LineError(line, `the speaker ${quote(speaker)} may be the user or the assistant; ${remedy}`);
+    if (isAsked && !keepsName) return;
+    const outcome = keepsName ? "are neither user nor assistant" : `count as the ${role}`;
+    this.#tell("speakers", line, `unknown speakers such as ${quote(speaker)} ${outcome}; ${remedy}`);
+  }
+
   #timesOf(row: Fields, line: number): RowKeys["times"] {
-    const text = timeTextOf(row, this.#table.layout.times);
-    if (text === undefined) return { dmy: undefined, mdy: undefined };
-    const certain = microsecondsOf(text, this.#dateOrder);
-    if (certain !== undefined) return { dmy: certain, mdy: certain };
-    const [dmy, mdy] =
-      this.#dateOrder === undefined ? [microsecondsOf(text, "dmy"), microsecondsOf(text, "mdy")] : [];
-    if ((dmy ?? mdy) === undefined) {
-      if (this.#options.timeField !== undefined) throw new LineError(line, unreadableTimeText(text));
-      const cause = isClock(text) ? `${quote(text)} has no date` : unreadableTimeText(text);
-      this.#tell("time", line, `${cause}. Such records are stored without meta.time, and are not sorted`);
-    } else if (dmy !== undefined && (mdy !== undefined || !/\d{4}/.test(text)))
-      // 26/03/04 may have the year first.
-      this.#ambiguous ??= new LineError(line, unreadableTimeText(text));
-    else this.#dateOrder = dmy === undefined ? "mdy" : "dmy";
-    return { dmy, mdy };
+    const { times } = this.#table.layout;
+    const text = timeTextOf(row, times);
+    if (text === undefined || !mayNameDay(text)) return { dmy: undefined, mdy: undefined };
+    if (!this.#dates.see(text, line))
+      throw new LineError(line, `${unreadableTimeText(text)}. ${ignoreRemedy(times, "If it is no time")}`);
+    const certain = microsecondsOf(text, this.#dates.order);
+    return { dmy: certain ?? microsecondsOf(text, "dmy"), mdy: certain ?? microsecondsOf(text, "mdy") };
   }
 
   #tell(notice: string, line: number, message: string): void {

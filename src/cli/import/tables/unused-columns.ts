@@ -1,6 +1,6 @@
 /**
- * Finds the columns of a chat table that look like tokens, a cost, a model or a text, and that no message has. It compares the cells
- * with the messages as they will be read, so it needs none of the rules that choose columns.
+ * Refuses the columns of a chat table that look like tokens, a cost, a model or a text, and that no message has. It compares the
+ * cells with the messages as they will be read.
  *
  * @module
  */
@@ -9,92 +9,98 @@ import { quote } from "../../../core/errors.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { messagesIn } from "../../../readers/formats/plain/reader.ts";
 import type { Fields } from "../../../readers/formats/record-fields.ts";
+import { countNamed, wordsOf } from "../../../readers/formats/vocabulary.ts";
 import type { Message } from "../../../readers/message.ts";
-import { countOf, dollarsOf } from "./call-columns.ts";
+import type { ImportOptions } from "../grammar.ts";
+import { LineError } from "../read/record.ts";
+import { countOf, hasOtherUnit } from "./call-columns.ts";
 import type { ChatTable } from "./chat-table.ts";
-import { columnNames, columnsNamed } from "./names.ts";
+import { columnNames, columnsNamed, ignoreRemedy, isAmong } from "./names.ts";
 
 type Meaning = "tokens" | "cost" | "model" | "text";
 
-/** The first that matches counts: `Token cost` is a cost, and `Max tokens` a setting. */
-const meaningsOfNames: readonly (readonly [RegExp, Meaning | undefined])[] = [
-  [/(?<![a-z])(?:max|maximum|limit|budget|per|rate|center|centre|id)(?![a-z])/, undefined],
-  [/cost|(?<![a-z])(?:spend|usd|kosten)(?![a-z])|token.*price|price.*token/, "cost"],
-  [/token|(?<![a-z])(?:toks?|usage)(?![a-z])/, "tokens"],
-  [/(?<![a-z])(?:model|engine|deployment)(?![a-z])/, "model"],
-];
 /** A number other than 0, with a currency or a unit; or the JSON of a provider's usage. An access token is neither. */
 const amount = /^(?=.*[1-9])(?:\D{0,16}\d[\d.,'\s]*(?:e-?\d+)?\D{0,16}$|\{.*token)/is;
-const namedColumnsMax = 10;
 
 const advice: Readonly<Record<Meaning, string>> = {
-  tokens:
-    'so sums of tokens and costs lack them; an answer\'s row needs whole numbers in the columns "Input tokens" and "Output tokens", and other kinds of tokens are not read',
-  cost: 'so sums of costs lack them; an answer\'s row needs its dollars in the column "Cost", beside "Input tokens" or "Output tokens"',
-  model: 'so these answers have no price; name the column of the model "Model"',
-  text: "and are no messages; --content-field, or --question-field and --answer-field, choose the columns of the texts",
+  tokens: `an answer's row needs whole numbers in the columns "Input tokens" and "Output tokens"`,
+  cost: `an answer's row needs its dollars in the column "Cost", beside "Input tokens" or "Output tokens"`,
+  model: 'name the column of the model "Model"',
+  text: "--content-field, or --question-field and --answer-field, choose the columns of the texts",
 };
 
 export class UnusedColumns {
   readonly #table: ChatTable;
-  /** By column. One that is found unused is not looked at again. */
+  /** By column. */
   readonly #meanings = new Map<string, Meaning | undefined>();
-  readonly #unused = new Map<Meaning, { readonly line: number; readonly columns: string[] }>();
 
-  constructor(table: ChatTable) {
+  constructor(table: ChatTable, { contentField, questionField, answerField }: ImportOptions) {
     this.#table = table;
     const { content, question, answer } = columnNames;
-    const others = table.hasMessages ? [] : table.layout.others;
-    for (const column of columnsNamed(others, [...content, ...question, ...answer]))
-      this.#meanings.set(column, "text");
+    const isChosen = table.hasMessages || (contentField ?? questionField ?? answerField) !== undefined;
+    const others = isChosen ? [] : table.layout.others;
+    // A repeated name has got a number.
+    const isText = (column: string): boolean =>
+      columnsNamed([column.replace(/_\d$/, "")], [...content, ...question, ...answer]).length > 0;
+    for (const column of others.filter(isText)) this.#meanings.set(column, "text");
   }
 
-  /** `rowJson` is the source of `row`. */
-  see(row: Fields, rowJson: string, line: number): void {
+  /** `rowJson` is the source of `row`. Throws {@link LineError}. */
+  check(row: Fields, rowJson: string, line: number): void {
     let messages: readonly Message[] | undefined;
     for (const column of row.members.keys()) {
-      const meaning = this.#meanings.getOrInsertComputed(column, meaningOf);
+      const meaning = this.#meanings.getOrInsertComputed(column, () =>
+        isAmong(column, this.#table.layout.ignored) ? undefined : meaningOf(column),
+      );
       const cell = meaning && row.text(column)?.trim();
-      if (meaning === undefined || cell === undefined) continue;
+      if (meaning === undefined || cell === undefined || cell === column) continue;
       if ((meaning === "tokens" || meaning === "cost") && !amount.test(cell.normalize("NFKC"))) continue;
       messages ??= this.#table.messagesOf(row).flatMap(({ json }) => messagesIn(encodeUtf8(json ?? rowJson)));
-      if (isUsed(meaning, cell, messages) || cell === column) continue;
-      this.#meanings.set(column, undefined);
-      this.#unused.getOrInsert(meaning, { line, columns: [] }).columns.push(column);
+      if (!this.#isUsed(meaning, column, cell, messages))
+        throw new LineError(
+          line,
+          `no message would have the ${meaning} in ${quote(column)}; ${advice[meaning]}. ${ignoreRemedy([column], "To store the column without that meaning")}`,
+        );
     }
   }
 
-  /** Each has its name, the line of its first cell, and its text. */
-  notices(): [name: string, line: number, message: string][] {
-    return Array.from(this.#unused, ([meaning, { line, columns }]) => {
-      const names = columns.slice(0, namedColumnsMax).map((column) => quote(column));
-      const more = columns.length > names.length ? " and others" : "";
-      const text = `cells of ${names.join(", ")}${more} are stored but not used, ${advice[meaning]}`;
-      return [`unused-${meaning}`, line, text];
-    });
+  #isUsed(meaning: Meaning, column: string, cell: string, messages: readonly Message[]): boolean {
+    const counted = messages.flatMap(({ tokens }) => tokens ?? []);
+    switch (meaning) {
+      case "tokens": {
+        const count = countOf(cell);
+        if (count === undefined) return counted.length > 0 && column === "usage" && cell.startsWith("{");
+        return counted.some(
+          ({ input, output, cached, cacheWritten, reasoning }) =>
+            this.#table.calls.isCounted(column) ||
+            [input, output, input + output, cached, cacheWritten, reasoning].includes(count),
+        );
+      }
+      // Without tokens, a cost and a model may be those of a product.
+      case "cost":
+        if (messages.some(({ cost }) => cost !== undefined)) return true;
+        return (
+          counted.length === 0 &&
+          (columnsNamed([column], columnNames.cost).length === 0 ||
+            messages.every(({ role }) => role !== "assistant"))
+        );
+      case "model":
+        return messages.every(({ tokens, model }) => tokens === undefined || model !== undefined);
+      case "text":
+        return messages.some(({ parts }) =>
+          parts.some((part) => part.kind === "text" && part.text.trim() === cell),
+        );
+    }
   }
 }
 
 function meaningOf(column: string): Meaning | undefined {
-  const name = column.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase();
-  return meaningsOfNames.find(([pattern]) => pattern.test(name))?.[1];
-}
-
-function isUsed(meaning: Meaning, cell: string, messages: readonly Message[]): boolean {
-  switch (meaning) {
-    case "tokens":
-      return messages.some(({ tokens }) => {
-        const { input = 0, output = 0, cached, cacheWritten, reasoning } = tokens ?? {};
-        return [input, output, input + output, cached, cacheWritten, reasoning].includes(countOf(cell) ?? -1);
-      });
-    case "cost":
-      return messages.some(({ cost }) => cost !== undefined && cost === dollarsOf(cell));
-    case "model":
-      // Without tokens, it may be the model of a product.
-      return messages.every(({ tokens, model }) => tokens === undefined || model !== undefined);
-    case "text":
-      return messages.some(({ parts }) =>
-        parts.some((part) => part.kind === "text" && part.text.trim() === cell),
-      );
-  }
+  const count = countNamed(column);
+  const words = `${wordsOf(column)} `;
+  if (count === "detail" || / (?:max|maximum|limit|budget|per|rate|center|centre|id) /.test(words))
+    return undefined;
+  if (count !== undefined || words === " usage " || /[a-z]tokens $/.test(words)) return "tokens";
+  if (/cost| (?:spend|usd|kosten) |token.*price|price.*token/.test(words))
+    return hasOtherUnit(column) ? undefined : "cost";
+  return / (?:model|engine|deployment) /.test(words) ? "model" : undefined;
 }

@@ -15,8 +15,9 @@ import type { Destination } from "../../../core/telemetry-destination.ts";
 import type { Steps } from "../../../api/otel/message.ts";
 import type { Signal } from "../../../api/otel/schema.ts";
 import { isCallError } from "../../session.ts";
-import type { ImportRun } from "../import-source.ts";
+import type { ImportRun, InputRun } from "../import-source.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";
+import { scoreRowsOf } from "./langfuse-rows.ts";
 import { ScoreImport } from "./langfuse-scores.ts";
 import { requestsOf, type TelemetryShape } from "./requests.ts";
 import { type Receipt, sendRequest, type TellOnce } from "./send-request.ts";
@@ -36,7 +37,29 @@ interface Decoded {
   readonly problems: readonly string[];
 }
 
-/** Throws {@link LineError}. All records before a bad one are stored. */
+/** Reads all records, and stores none. Throws {@link LineError}. */
+export async function checkTelemetry(run: InputRun, input: Telemetry): Promise<void> {
+  const { telemetryShape, isSkipped = false } = input;
+  const prefix = prefixOf(run);
+  async function* withoutScores(): AsyncGenerator<SourceRecord, void> {
+    for await (const record of input.records)
+      if (!isSkipped && (telemetryShape === "otlp" || scoreRowsOf(record.json) === undefined)) yield record;
+  }
+  for await (const { line, signal, json } of requestsOf(telemetryShape, withoutScores())) {
+    run.session.signal.throwIfAborted();
+    try {
+      if (signal !== "metrics") decode(encodeUtf8(json), signal, prefix);
+    } catch (error) {
+      throw new LineError(line, asError(error).message, { cause: error });
+    }
+  }
+}
+
+function prefixOf({ options }: InputRun): string {
+  return (options.prefix || "otel").replace(/\/?$/, "/");
+}
+
+/** Throws {@link LineError}. */
 export async function importTelemetry(run: ImportRun, input: Telemetry, tellOnce: TellOnce): Promise<void> {
   if (input.isSkipped === true) {
     // Its end closes the file.
@@ -44,7 +67,7 @@ export async function importTelemetry(run: ImportRun, input: Telemetry, tellOnce
     return;
   }
   run.report.mayHaveChats = true;
-  const prefix = (run.options.prefix || "otel").replace(/\/?$/, "/");
+  const prefix = prefixOf(run);
   const records =
     input.telemetryShape === "langfuse"
       ? new ScoreImport(run, prefix, tellOnce).takeFrom(input.records)
@@ -71,7 +94,6 @@ async function importRequest(
   tell: Tell,
 ): Promise<void> {
   const { session, options, totals, report } = run;
-  checkContextId(prefix);
   const { destinations, problems } = decode(body, signal, prefix);
   const items = destinations.flatMap((destination) => destination.items);
   for (const destination of destinations) {
@@ -103,6 +125,7 @@ async function importRequest(
 
 /** Reads a request as the server will. Throws LedgerError. */
 function decode(body: Uint8Array, signal: Signal, prefix: string): Decoded {
+  checkContextId(prefix);
   const { storedBytesMax } = boundsOf(limits.otlpRequestMibMax);
   const problems: string[] = [];
   const outcome = { reject: (_: number, problem: string): unknown => problems.push(problem) };

@@ -7,6 +7,7 @@
 import { parseExactJson } from "../../../core/exact-json.ts";
 import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
+import { looseName } from "../tables/names.ts";
 
 const observationType =
   /^(?:SPAN|EVENT|GENERATION|AGENT|TOOL|CHAIN|RETRIEVER|EVALUATOR|EMBEDDING|GUARDRAIL)$/;
@@ -15,18 +16,24 @@ const scoreSource = /^(?:API|ANNOTATION|EVAL)$/;
 /** A value may be JSON in Langfuse's database, again in its API, and again in a cell of CSV. */
 const encodingsMax = 3;
 
-/** A trace, an observation or a score. Names are given in camel case; exports to blob storage have them in snake case. */
+/** A trace, an observation or a score. Names are given in camel case; exports to blob storage have them in snake case, and a spreadsheet may have words. */
 export class Row {
   readonly #fields: JsonObject;
+  #byLooseName: ReadonlyMap<string, unknown> | undefined;
 
   constructor(value: unknown) {
     this.#fields = asObject(value);
   }
 
+  /** In lower case. */
+  get type(): string {
+    return looseName(this.text("type") ?? "");
+  }
+
   get isObservation(): boolean {
     return (
       ["id", "traceId", "startTime"].every((name) => this.#has(name)) &&
-      observationType.test(this.text("type") ?? "")
+      (observationType.test(this.text("type") ?? "") || this.type === "generation")
     );
   }
 
@@ -68,7 +75,13 @@ export class Row {
 
   #raw(name: string): unknown {
     if (name in this.#fields) return this.#fields[name];
-    return this.#fields[name.replaceAll(/[A-Z]/g, "_$&").toLowerCase()];
+    this.#byLooseName ??= new Map(
+      Object.entries(this.#fields).map(([each, value]) => [
+        each.replaceAll(/[ _]/g, "").toLowerCase(),
+        value,
+      ]),
+    );
+    return this.#byLooseName.get(name.toLowerCase());
   }
 }
 

@@ -9,6 +9,7 @@ import { wholeTraceScope } from "../../../readers/formats/otel/imported-traces.t
 import { timeNsOf } from "../../../readers/formats/values.ts";
 import { quote } from "../../../core/errors.ts";
 import { asList, asObject, firstText, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { countOf, dollarsOf } from "../tables/call-columns.ts";
 import { decoded, type Row, type RowGroup } from "./langfuse-rows.ts";
 
 /** The members of the metadata in which Langfuse keeps the span that it has received. */
@@ -68,7 +69,7 @@ function observationSpan(row: Row, trace: Row | undefined): object {
       "langfuse.trace.tags": [row.value("tags"), row.value("traceTags")].find(
         (tags) => asList(tags).length > 0,
       ),
-      "langfuse.observation.type": row.text("type")?.toLowerCase(),
+      "langfuse.observation.type": row.type,
       "langfuse.observation.level": row.text("level"),
       "langfuse.observation.status_message": row.text("statusMessage"),
       "langfuse.observation.model.name": row.text("model", "providedModelName"),
@@ -122,16 +123,34 @@ function usageOf(row: Row): JsonObject | undefined {
   // Older versions also count characters, seconds and images here.
   if ((usage["unit"] ?? row.text("unit") ?? "TOKENS") !== "TOKENS") return undefined;
   const columns = {
-    input: row.text("inputUsage", "promptTokens", "inputTokens"),
-    output: row.text("outputUsage", "completionTokens", "outputTokens"),
+    input: numberIn(row, countOf, "inputUsage", "promptTokens", "inputTokens"),
+    output: numberIn(row, countOf, "outputUsage", "completionTokens", "outputTokens"),
   };
   return amountsOf(row.value("usageDetails")) ?? amountsOf(usage) ?? amountsOf(columns);
 }
 
 function costOf(row: Row): JsonObject | undefined {
   return (
-    amountsOf(row.value("costDetails")) ?? amountsOf({ total: row.text("totalCost", "calculatedTotalCost") })
+    amountsOf(row.value("costDetails")) ??
+    amountsOf({ total: numberIn(row, dollarsOf, "totalCost", "calculatedTotalCost") })
   );
+}
+
+/** A spreadsheet may have saved the number in its own way. Throws an Error for digits that `read` does not take. */
+function numberIn(
+  row: Row,
+  read: (cell: string) => number | undefined,
+  ...names: readonly string[]
+): number | undefined {
+  const text =
+    row
+      .text(...names)
+      ?.normalize("NFKC")
+      .trim() ?? "";
+  if (!/\d/.test(text)) return undefined;
+  const number = read(text);
+  if (number === undefined) throw new Error(`${names[0]} ${quote(text)} cannot be read as a number`);
+  return number;
 }
 
 /** Returns the members above 0, or undefined if there are none: Langfuse writes 0 for an unknown amount. */

@@ -6,6 +6,7 @@
 
 import { quote } from "../../../core/errors.ts";
 import type { InputRun } from "../import-source.ts";
+import type { SourceRecord } from "../read/record.ts";
 import type { Recognized } from "../shapes/recognize.ts";
 import type { Source } from "../source.ts";
 import { hasPlainExport, hasPlainFlags, staysPlain } from "../stays-plain.ts";
@@ -33,7 +34,7 @@ export async function recognizeTelemetry(
       throw new Error(
         `with --shape ${options.shape}, the records decide their contexts and keys; give only --prefix`,
       );
-    return { telemetryShape: options.shape, records: plain.records };
+    return { telemetryShape: options.shape, records: rowsOf(plain) };
   }
   if (options.shape !== undefined || hasChatFlags(options)) return undefined;
   if (isScores(first))
@@ -47,7 +48,7 @@ export async function recognizeTelemetry(
     hasEntryFlags ||
     (await hasPlainExport(run, source, isAlike, { countsErased })) ||
     (await staysPlain(run, source, plain));
-  if (!stays) return { telemetryShape, records: plain.records };
+  if (!stays) return { telemetryShape, records: rowsOf(plain) };
   const notice = `each record is one entry, because of the flags or an earlier import; for conversations give --shape ${telemetryShape}`;
   await run.tell("whole-traces", `${source.label}: ${notice}`);
   return plain;
@@ -63,13 +64,17 @@ async function plainScores(run: TellingRun, { label }: Source, plain: Recognized
 /** Versions up to 0.6.0 stored scores as plain records. Some of those may be erased, so such a file is left out. */
 async function recognizeScores(run: TellingRun, source: Source, plain: Recognized): Promise<Telemetry> {
   const wasPlain = (await hasPlainExport(run, source, isScores)) || (await staysPlain(run, source, plain));
-  if (!wasPlain) return { telemetryShape: "langfuse", records: plain.records };
+  if (!wasPlain) return { telemetryShape: "langfuse", records: rowsOf(plain) };
   const context = quote((run.options.prefix ?? "") + source.stem);
   const notice =
     `an earlier import stored its scores as plain records in ${context}, where erase --user does not find them; ` +
     "for feedback give --shape langfuse, and erase that context if you have not";
   await run.tell("plain-scores", `${source.label} is skipped: ${notice}`);
-  return { telemetryShape: "langfuse", records: plain.records, isSkipped: true };
+  return { telemetryShape: "langfuse", records: rowsOf(plain), isSkipped: true };
+}
+
+async function* rowsOf({ records }: Recognized): AsyncGenerator<SourceRecord, void> {
+  for await (const record of records) if (record.isLeftOut !== true) yield record;
 }
 
 function isScores(json: string): boolean {

@@ -5,6 +5,10 @@ import { serviceSegmentOf } from "../../../core/trace-contexts.ts";
 import { segmentOf } from "../../../api/otel/layout.ts";
 import type { Destination } from "../../../core/telemetry-destination.ts";
 
+interface Tallied extends Pick<Destination, "contextId" | "traceId"> {
+  readonly items: readonly { readonly key: string; readonly payload: Uint8Array }[];
+}
+
 /** Counts the conversations and users of traces, whose spans may be spread over requests and files. */
 export class TraceTally {
   readonly users = new Set<string>();
@@ -27,15 +31,18 @@ export class TraceTally {
     return this.#named.size - this.#tracesWithChat.size;
   }
 
-  add({ contextId, traceId, items }: Destination): void {
+  add({ contextId, traceId, items }: Tallied): void {
     const reader = new TraceReader();
     for (const [at, { key, payload }] of items.entries())
       reader.add({ key, payload, metadata: {}, sequence: BigInt(at + 1), timeNs: 0n });
+    // The server keeps the projects of a service apart.
+    const project = reader.records.find(({ facts }) => facts?.project !== undefined)?.facts?.project;
+    const ending = project === undefined ? "" : `@${segmentOf(project)}`;
     const records = reader.records.map((record) => ({
       ...record,
       contextId,
       named: segmentOf(record.conversationName),
-      service: serviceSegmentOf(segmentOf(record.serviceName)),
+      service: serviceSegmentOf(segmentOf(record.serviceName)) + ending,
     }));
     const { spans, conversations, innerIds } = traceOf(contextId, records);
     for (const { user } of records) if (user !== undefined) this.users.add(user);

@@ -71,7 +71,7 @@ function textAroundMatch(passages: readonly Passage[], findings: Findings | unde
 
 /** Returns where a phrase begins, or else the first stretch of `width` with the most different query words. */
 function bestMatchStart(text: string, query: QueryText, width: number): number {
-  const match = new TextMatch(query, width);
+  const match = new TextMatch(query, text, width);
   visitWordsUntil(text, newWordCursor(queryTermsOf(query).skippedInitials), text.length, match.visit);
   return match.phraseStart >= 0 ? match.phraseStart : match.stretchStart;
 }

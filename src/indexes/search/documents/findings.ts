@@ -38,6 +38,7 @@ export class Findings {
   readonly #foundPhrases = new Set<number>();
   readonly #steps = this.#search();
   #text: EntryText | undefined;
+  #instructions: ReadonlySet<string> | undefined;
 
   constructor(entry: Entry, query: QueryText) {
     this.entry = entry;
@@ -68,22 +69,43 @@ export class Findings {
     return this.#matches.get(passage);
   }
 
+  /** True if the query's words or phrases are in instructions, and in no other passage. */
+  get isOnlyInInstructions(): boolean {
+    const matching = this.text.instructions.length === 0 ? [] : this.matchingPassages();
+    return matching.length > 0 && matching.every((passage) => this.#isInstruction(passage));
+  }
+
+  /** Returns the passages that have a phrase, or a word of a query without phrases. Instructions count only if no other has one. */
+  matchingPassages(): Passage[] {
+    const matching = this.text.passages.filter((passage) => {
+      const match = this.of(passage);
+      return match !== undefined && (this.query.phrases.length === 0 || match.phraseStart >= 0);
+    });
+    const others = matching.filter((passage) => !this.#isInstruction(passage));
+    return others.length > 0 ? others : matching;
+  }
+
+  #isInstruction({ text }: Passage): boolean {
+    return (this.#instructions ??= new Set(this.text.instructions)).has(text);
+  }
+
   *#search(): Generator<void, void> {
     const { scoredAs, ofPhrases, skippedInitials } = queryTermsOf(this.query);
     if (this.query.words.length === 0) return;
     let match: TextMatch | undefined;
+    let text = "";
     const visit: WordVisitor = (word, start, end) => {
       if (
         match === undefined &&
         word.terms.some((term) => scoredAs(term) !== undefined || ofPhrases.has(term))
       )
-        match = new TextMatch(this.query, stretchWidth);
+        match = new TextMatch(this.query, text, stretchWidth);
       match?.visit(word, start, end);
     };
     const unmatched = unmatchedByQuery.getOrInsertComputed(this.query, () => new UnmatchedTexts());
     let room = stepLength;
     for (const passage of this.text.passages) {
-      const text = labelledText(passage);
+      text = labelledText(passage);
       room -= passageCost;
       if (unmatched.has(text)) {
         room -= text.length * lookupShare;

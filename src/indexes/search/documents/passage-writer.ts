@@ -6,6 +6,7 @@
 
 import { wordsOf } from "../text/words.ts";
 import { documentLimits } from "../../../core/document-limits.ts";
+import { isInstructionMember, isInstructionMessage } from "../../../readers/formats/instructions.ts";
 import { isProviderMember, withoutBookkeeping } from "../../../readers/formats/provider-bookkeeping.ts";
 import { type Content, type FrameworkEntry, isToolValue } from "../../../readers/formats/words.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
@@ -51,11 +52,14 @@ const partType =
 
 export class PassageWriter {
   readonly passages: Passage[] = [];
+  /** As in `EntryText`. */
+  readonly instructions: string[] = [];
   readonly #source: FrameworkEntry | undefined;
   readonly #embedded: EmbeddedValues | undefined;
   readonly #isVerbatim: boolean;
   /** True within the arguments or the result of a tool. Only the records of a serializer are the framework's there. */
   #isInTool = false;
+  #isInInstructions = false;
   /** Instrumentations put one message into several attributes of a span. The key is the id of the message. */
   readonly #telemetryTexts = new Map<string, Set<string>>();
   #room: number = documentLimits.textLengthMax;
@@ -74,7 +78,8 @@ export class PassageWriter {
     this.#walk(value, "", plainMessage, 0);
   }
 
-  addContent({ value, label = "", messageId, isUnique = false }: Content): void {
+  addContent({ value, label = "", messageId, isUnique = false, isInstruction = false }: Content): void {
+    this.#isInInstructions = isInstruction;
     this.#walk(value, label, { id: messageId.slice(0, idLengthMax), mayRepeat: !isUnique }, 0);
   }
 
@@ -95,12 +100,22 @@ export class PassageWriter {
       const object = message.mayRepeat ? withoutBookkeeping(value) : value;
       if (object === undefined) return;
       const isVerbatim = this.#isVerbatim || (this.#isInTool && !("lc" in object));
+      const wasInInstructions = this.#isInInstructions;
+      this.#isInInstructions ||= !isVerbatim && isInstructionMessage(object);
       if (message.mayRepeat && !isVerbatim) this.#walkFrameworkObject(object, name, message, embeddings);
       else {
         this.#add(name, "", message);
-        for (const member in object) this.#walk(object[member], member, message, embeddings);
+        for (const member in object) this.#walkMember(object, member, message, embeddings);
       }
+      this.#isInInstructions = wasInInstructions;
     }
+  }
+
+  #walkMember(holder: JsonObject, member: string, message: PassageMessage, embeddings: number): void {
+    const wasInInstructions = this.#isInInstructions;
+    this.#isInInstructions ||= !this.#isVerbatim && isInstructionMember(holder, member);
+    this.#walk(holder[member], member, message, embeddings);
+    this.#isInInstructions = wasInInstructions;
   }
 
   #walkList(items: readonly unknown[], name: string, message: PassageMessage, embeddings: number): void {
@@ -145,7 +160,7 @@ export class PassageWriter {
       if (isMessage && member === "status" && members[member] === "success") continue;
       const isInstruction = isCall && member === "system";
       this.#isInTool = isToolValue(members, member);
-      this.#walk(members[member], member, isInstruction ? { id: "", mayRepeat: true } : message, embeddings);
+      this.#walkMember(members, member, isInstruction ? { id: "", mayRepeat: true } : message, embeddings);
     }
     this.#isInTool = wasInTool;
   }
@@ -153,6 +168,7 @@ export class PassageWriter {
   #add(name: string, text: string, message: PassageMessage): void {
     const label = structuralNames.has(name) ? "" : name.slice(0, documentLimits.fieldNameLengthMax);
     if (this.#room <= 0 || (label === "" && text === "")) return;
+    if (this.#isInInstructions && text !== "") this.instructions.push(text.slice(0, this.#room));
     if (this.#source?.isTraced && text.includes(" ")) {
       const texts = this.#telemetryTexts.getOrInsertComputed(message.id, () => new Set());
       if (texts.has(text)) return;

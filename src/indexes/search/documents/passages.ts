@@ -15,6 +15,8 @@ import { isPart } from "../../../core/split-values.ts";
 
 export interface EntryText {
   readonly passages: readonly Passage[];
+  /** The texts of the passages that are a model's instructions. */
+  readonly instructions: readonly string[];
   /** Undefined for a plain entry. */
   readonly source: FrameworkEntry | undefined;
 }
@@ -36,10 +38,10 @@ export function readEntryText(entry: Entry, embedded?: EmbeddedValues): EntryTex
   if (source !== undefined) for (const content of source.contents) writer.addContent(content);
   else if (json !== undefined) writer.addJson(json);
   else writer.addText(text ?? "");
-  const { passages } = writer;
+  const { passages, instructions } = writer;
   for (const header of source?.header ?? (isPart(entry) ? [] : headerOf(entry, source !== undefined)))
     passages.push({ label: "", text: header, kind: "header", message: plainMessage });
-  return { passages, source };
+  return { passages, instructions, source };
 }
 
 /** The user that an adapter records would make every entry of a chat a hit. */

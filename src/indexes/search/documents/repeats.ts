@@ -20,6 +20,7 @@ export interface Original {
   readonly text: string;
   /** The query's words that it has. */
   readonly words: readonly string[];
+  readonly isInstruction: boolean;
 }
 
 interface Attribution {
@@ -65,6 +66,14 @@ export class Repeats {
   /** Tells if each matching passage is from an earlier turn, as far as the entry alone shows. */
   matchesOnlyHistory(entry: Entry): boolean {
     return this.#matchesOf(findingsOf(entry, this.#query)).every(({ passage }) => passage.message.id === "");
+  }
+
+  /** Tells if each matching passage holds instructions, which some tracers print without their role. */
+  matchesOnlyInstructions(entry: Entry, originalOf: OriginalOf): boolean {
+    const matches = this.#matchesOf(findingsOf(entry, this.#query));
+    const isInstruction = ({ passage, words }: Match): boolean =>
+      originalOf(passage, words)?.original.isInstruction === true;
+    return matches.length > 0 && matches.every(isInstruction);
   }
 
   /** Returns the excerpt of a hit, or undefined if it only repeats earlier hits in its scope. */
@@ -137,11 +146,9 @@ export class Repeats {
   }
 
   #matchesOf(findings: Findings): Match[] {
-    return findings.text.passages.flatMap((passage) => {
-      const match = findings.of(passage);
-      if (match === undefined || (this.#query.phrases.length > 0 && match.phraseStart < 0)) return [];
-      return { passage, words: match.words, compared: passage };
-    });
+    return findings
+      .matchingPassages()
+      .map((passage) => ({ passage, words: findings.of(passage)?.words ?? [], compared: passage }));
   }
 }
 

@@ -38,6 +38,12 @@ export interface SegmentHistogram {
   readonly isCut: boolean;
 }
 
+/** The part of an engine that the job of an index needs. */
+export type BackgroundEngine = Pick<
+  IndexEngine,
+  "build" | "buildUnstored" | "contents" | "merge" | "release" | "forgetTexts"
+>;
+
 /** Long work lets other calls in between. Methods reject with SegmentError, or with the error of `ReadRows`. */
 export interface IndexEngine extends Required<SegmentEngine<SourceEntry>> {
   /** Like `build`, but the segment stays in the engine's memory until `release`, and can be part of sets. */
@@ -53,4 +59,6 @@ export interface IndexEngine extends Required<SegmentEngine<SourceEntry>> {
   ranges(set: SegmentSet, query: FilterQuery): Promise<readonly SequenceRange[] | undefined>;
   /** Begins no further segment once it has counted `pagesMax` pages of entries. */
   histogram(set: SegmentSet, query: HistogramQuery, pagesMax: number): Promise<SegmentHistogram>;
+  /** Drops what `build` remembers of its texts. */
+  forgetTexts(): Promise<void>;
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { asError } from "../../../core/errors.ts";
 import { StoreError } from "../../../record/ledger/store-port.ts";
 import type { IndexEngine, ReadRows } from "./engine-port.ts";
 import { Channel, type ChannelMessage } from "./engine-worker-channel.ts";
@@ -24,7 +25,7 @@ export interface Thread {
   close(): Promise<void>;
 }
 
-/** The thread has ended by itself. Its caches and unstored segments are lost; the next call starts another. */
+/** The thread has ended by itself, or has not started. Its caches and unstored segments are lost; the next call starts another. */
 export class EngineCrashError extends Error {
   override readonly name = "EngineCrashError";
 }
@@ -34,7 +35,7 @@ export function startEngineWorker(readRows: ReadRows, url?: URL): EngineWorker {
   return startThread("the search index", entry, readRows) as EngineWorker;
 }
 
-/** The thread starts with the first call but `release`, and keeps the process alive only while a call is open. */
+/** The thread starts with the first call that does more than free memory, and keeps the process alive only while a call is open. */
 export function startThread(owner: string, url: URL, readRows?: ReadRows): Thread {
   const closedError = (): StoreError => new StoreError("closed", `${owner} is closed`);
   let thread: EngineThread | undefined;
@@ -45,7 +46,7 @@ export function startThread(owner: string, url: URL, readRows?: ReadRows): Threa
   };
   const call = async (method: string, args: readonly unknown[]): Promise<unknown> => {
     if (thread?.hasEnded === true) thread = undefined;
-    if (thread === undefined && method === "release") return undefined;
+    if (thread === undefined && (method === "release" || method === "forgetTexts")) return undefined;
     if (isClosed) throw closedError();
     thread ??= new EngineThread(owner, url, readRows);
     return await thread.call(method, args);
@@ -59,6 +60,14 @@ export function startThread(owner: string, url: URL, readRows?: ReadRows): Threa
   });
 }
 
+function startWorker(owner: string, url: URL): Worker {
+  try {
+    return new Worker(url);
+  } catch (cause) {
+    throw new EngineCrashError(`the thread of ${owner} cannot start: ${asError(cause).message}`, { cause });
+  }
+}
+
 class EngineThread {
   hasEnded = false;
   readonly #worker: Worker;
@@ -66,7 +75,7 @@ class EngineThread {
   readonly #gone: Promise<void>;
 
   constructor(owner: string, url: URL, readRows: ReadRows | undefined) {
-    const worker = new Worker(url);
+    const worker = startWorker(owner, url);
     this.#worker = worker;
     this.#channel = new Channel({
       post: (message, transfer) => worker.postMessage(message, transfer),

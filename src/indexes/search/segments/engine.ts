@@ -1,5 +1,5 @@
 /**
- * Builds, merges and searches segments. Its memory is two caches, a table for each running search, and the segment being written.
+ * Builds, merges and searches segments. Its memory is three caches, a table for each running search, and the segment being written.
  *
  * @module
  */
@@ -37,6 +37,7 @@ import { buildSegment } from "./write/build.ts";
 import { mergeInput } from "./write/merge-input.ts";
 import { mergeSegments } from "./write/merge.ts";
 import { patchSegment } from "./write/patch.ts";
+import { RecentTexts } from "./write/recent-texts.ts";
 
 /** Results do not depend on these sizes. */
 export interface EngineSizes {
@@ -48,6 +49,8 @@ export interface EngineSizes {
 
 /** The garbage that building leaves for each byte of an entry, at least. */
 const garbagePerEntryByte = 4;
+/** Then the terms of recent texts are dropped, so that an idle server has none. Each running chat is split once more. */
+const recentTextsMs = 300_000;
 
 export function createEngine(
   readRows: ReadRows,
@@ -63,6 +66,15 @@ export function createEngine(
   const tables: PostingTable[] = [];
   /** The rows of segments that are in no store, by segment and row number. */
   const unstored = new Map<number, ReadonlyMap<number, Uint8Array>>();
+  /** By the seed of their index. Builds that are running keep theirs when this is cleared. */
+  const recentTexts = new Map<number, RecentTexts>();
+
+  function recentTextsOf(seed: number): RecentTexts {
+    return recentTexts.getOrInsertComputed(seed, () => {
+      setTimeout(() => recentTexts.delete(seed), recentTextsMs).unref();
+      return new RecentTexts(seed, shares.recentTextsBytes);
+    });
+  }
 
   /** It takes hold of unstored rows at once, so a `release` cannot fail a search that has begun. */
   function open({ index, seed, segments }: SegmentSet, pace: Pace): Promise<Segment[]> {
@@ -81,14 +93,16 @@ export function createEngine(
     return inBatches(sources, pace, 2, ({ info, readRow }) => Segment.open(info, readRow, cache));
   }
 
+  const build: typeof buildSegment = (seed, entries, allowsDeltas, texts) => {
+    garbage.add(garbagePerEntryByte * entries.reduce((sum, { wire }) => sum + wire.length, 0));
+    return buildSegment(seed, entries, allowsDeltas, texts);
+  };
+
   const engine: IndexEngine = {
-    build(seed, entries) {
-      garbage.add(garbagePerEntryByte * entries.reduce((sum, { wire }) => sum + wire.length, 0));
-      return buildSegment(seed, entries);
-    },
+    build: (seed, entries, allowsDeltas) => build(seed, entries, allowsDeltas, recentTextsOf(seed)),
 
     async buildUnstored(seed, entries) {
-      const built = await engine.build(seed, entries);
+      const built = await build(seed, entries);
       if (built === undefined) return undefined;
       const { rows, ...summary } = built;
       const id = randomInt(1, 2 ** 48);
@@ -96,9 +110,9 @@ export function createEngine(
       return { id, ...summary };
     },
 
-    async merge(set, without) {
+    async merge(set, without, allowsDeltas = false) {
       const pace = new Pace();
-      return mergeSegments(set.seed, await open(set, pace), without, pace);
+      return mergeSegments(set.seed, await open(set, pace), without, allowsDeltas, pace);
     },
 
     async patch(set, without) {
@@ -178,6 +192,10 @@ export function createEngine(
       );
       const pace = new Pace();
       return countPeriods(await open({ ...set, segments }, pace), query, pagesMax, pace);
+    },
+
+    async forgetTexts() {
+      recentTexts.clear();
     },
 
     async release(segments) {

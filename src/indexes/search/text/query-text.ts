@@ -6,6 +6,7 @@
 
 import type { LedgerError } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
+import { type Literal, literalsOf } from "./literals.ts";
 import { type Phrase, phraseOf } from "./phrase.ts";
 import { stopWords } from "./stop-words.ts";
 import { shortIdTerm, wordOf } from "./word-forms.ts";
@@ -21,6 +22,10 @@ export interface QueryText {
   readonly beginnings: readonly string[];
   /** `ABC1234` may be a beginning or stand for "ABC-1234". The term is one of `words`, and counts only among all parts. */
   readonly splitIds: readonly { readonly term: string; readonly parts: Phrase }[];
+  /** Outside quotes. Each counts as one word. */
+  readonly literals: readonly Literal[];
+  /** Those of `words` that count only within a literal. */
+  readonly literalWords: readonly string[];
 }
 
 /** An identifier has several terms, and so has a run of Chinese, Japanese, Korean or Thai. */
@@ -46,7 +51,13 @@ export function parseQueryText(text: string): QueryText {
   const hasSmallLetters = /[a-z]/.test(text);
   const ids = [...text.matchAll(hexDigits)].filter(([id]) => !wholeUuid.test(id));
   const idParts = new Set(ids.flatMap(([id]) => (/\d/.test(id) ? wordsOf(id) : [])));
+  const literals = literalsOf(text.replaceAll(quoted, (phrase) => " ".repeat(phrase.length)));
+  const isInLiteral = (at: number): boolean =>
+    literals.some((literal) => at >= literal.start && at < literal.start + literal.text.length);
+  const literalTerms = new Set(literals.flatMap(({ required }) => required.flat()));
+  for (const { number } of literals) if (number !== undefined) significant.add(number);
   visitWords(text, ({ parts, terms }, start, end) => {
+    if (isInLiteral(start)) return;
     const isInId = ids.some(({ 0: id, index }) => index < end && start < index + id.length);
     const isStopWord = isStopSpelling(text.slice(start, end), hasSmallLetters);
     for (const term of terms) {
@@ -61,26 +72,40 @@ export function parseQueryText(text: string): QueryText {
   if (phrases.length > queryLimits.phrasesMax)
     throw tooLong(phrases.length, queryLimits.phrasesMax, "phrases");
   const phraseTerms = phrases.flat();
-  const termCount = Math.max(all.size, phraseTerms.length);
+  const termCount = Math.max(all.union(literalTerms).size, phraseTerms.length);
   if (termCount > queryLimits.termsMax) throw tooLong(termCount, queryLimits.termsMax, "parts of words");
   // An entry with all phrases is a match, so it must have a scored term.
   if (!phraseTerms.some((term) => significant.has(term)))
     for (const term of phraseTerms) significant.add(term);
-  const words = significant.size > 0 ? significant : all;
+  const words = significant.size + literals.length > 0 ? significant : all;
   const beginnings = ids.map(([id]) => id.toLowerCase().replaceAll("-", ""));
-  const splitIds = ids.flatMap(([id]) => {
+  const splitIds = ids.flatMap(({ 0: id, index }) => {
     const { parts } = wordOf(id.replace(/-.*/, ""));
     const [term = ""] = parts.toSorted((a, b) => b.length - a.length);
-    return parts.length < 2 || words.has(term) ? [] : { term, parts };
+    return parts.length < 2 || words.has(term) || isInLiteral(index) ? [] : { term, parts };
   });
   const idWords = new Set([...beginnings.map(shortIdTerm), ...splitIds.map(({ term }) => term)]);
+  const literalWords = [...literalTerms.difference(words).difference(idWords)];
   return {
-    words: [...words, ...idWords].slice(0, queryLimits.termsMax),
+    words: [...words, ...literalWords, ...idWords].slice(0, queryLimits.termsMax),
+    literals,
+    literalWords,
     beginnings,
     splitIds,
     phrases,
     phraseWords: [...new Set(phraseTerms)],
   };
+}
+
+/** Returns groups of terms, of each of which every match has one. */
+export function requiredTermsOf({
+  phraseWords,
+  literals,
+  words,
+  literalWords,
+}: QueryText): (readonly string[])[] {
+  const isOneLiteral = literals.length === 1 && words.length === literalWords.length;
+  return isOneLiteral ? [...(literals[0]?.required ?? [])] : phraseWords.map((word) => [word]);
 }
 
 /** Among small letters, "US" and "IT" are names. "AND", "OR" and "NOT" are the operators of other search engines. */

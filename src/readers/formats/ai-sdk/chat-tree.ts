@@ -30,6 +30,8 @@ export function isTreeEntry({ key, metadata }: Pick<Sample, "key" | "metadata">)
 }
 
 export class ChatTree {
+  /** True while each entry is about the newest node, or adds one below it or below its question. */
+  isLinear = true;
   /** Parents first. */
   readonly #nodes = new Map<string, ChatNode>();
   readonly #labels: StoredLabels;
@@ -61,6 +63,7 @@ export class ChatTree {
     const [run, dated] = [this.#run, this.#dated];
     this.#run = this.#dated = undefined;
     if (key === "branch") {
+      this.isLinear = false;
       this.#end = this.#nodes.get(metadata["node"] ?? "") ?? this.#end;
       return "read";
     }
@@ -134,6 +137,9 @@ export class ChatTree {
   /** A node whose parent is erased hangs below the node before it. */
   #nodeOf({ node: id = "", parent }: StoredValue["metadata"], copyOf = ""): ChatNode {
     const known = this.#nodes.get(id);
+    const named = known ?? this.#nodes.get(parent ?? "");
+    const isRetry = known === undefined && named !== undefined && named === this.#newest?.question;
+    this.isLinear &&= copyOf === "" && (named === this.#newest || isRetry);
     if (known !== undefined) return known;
     const above = parent === undefined ? undefined : (this.#nodes.get(parent) ?? this.#newest);
     this.#newest = new ChatNode(above, this.#nodes.get(copyOf));

@@ -5,6 +5,7 @@
  */
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { asWritten } from "../../../core/written-numbers.ts";
 import { dataPart, type Part, type Source } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
@@ -90,7 +91,7 @@ function toolPieceOf(type: string, part: JsonObject, source: Source | undefined)
   // The model has not made a call until its input is whole.
   if (part["state"] === "input-streaming") return { type };
   const input = part["input"] ?? part["rawInput"];
-  const [call, ...result] = partsOf({ ...part, input, approval: undefined });
+  const [call, ...result] = partsOf({ ...asWritten(part), input, approval: undefined });
   const piece: Piece = {
     type,
     content: stageOf(call ? [call] : [], source),

@@ -82,6 +82,7 @@ export class AiSdkReader implements FormatReader {
       messages: interleaved(this.#tree.messages(), others),
       users: new Set([...recorded, ...own]),
       entryUsers: recorded.size > own.size ? recorded : own,
+      isLinear: this.#tree.isLinear && others.length === 0,
     };
   }
 

@@ -96,7 +96,11 @@ export class Stream {
   }
 
   messages(marks: Marks): Message[] {
-    return messagesOfRun(this.#steps, marks);
+    const messages = messagesOfRun(this.#steps, marks);
+    const last = messages.at(-1);
+    const hasEnded = this.isFinished || this.#steps.at(-1)?.ending !== undefined;
+    const isGrowing = !hasEnded && this.#texts.values().some(({ isOpen }) => isOpen);
+    return last !== undefined && isGrowing ? [...messages.slice(0, -1), { ...last, isGrowing }] : messages;
   }
 
   /** A stream of plain text has strings, and its text has no id. The strings of server-sent events are their end, and comments. */

@@ -10,6 +10,7 @@ import { isJsonObject } from "../../../core/json-values.ts";
 import { sameBytes } from "../../../core/same-bytes.ts";
 import type { Message, Part } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
+import { valueKeyOf } from "../values.ts";
 import { asksForSummary, isHeadedAsSummary, wordingOf } from "./summaries.ts";
 
 export interface Said {
@@ -195,7 +196,8 @@ function hasSameFields(one: object, other: object): boolean {
 }
 
 function isSameValue(one: unknown, other: unknown): boolean {
-  if (one instanceof Uint8Array && other instanceof Uint8Array) return sameBytes(one, other);
+  if (one instanceof Uint8Array && other instanceof Uint8Array)
+    return sameBytes(one, other) || valueKeyOf(one, true) === valueKeyOf(other, true);
   return isJsonObject(one) && isJsonObject(other) ? hasSameFields(one, other) : one === other;
 }
 

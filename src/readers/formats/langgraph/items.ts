@@ -5,11 +5,7 @@
  */
 
 import { asList, asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { isString, textOf } from "../../../core/json-view.ts";
-import { parsed } from "../../../core/payload.ts";
-import { dataPart, jsonOf, type Message, type Part } from "../../message.ts";
-import type { Abridger } from "../abridger.ts";
-import { contentKeyOf } from "../history-order.ts";
+import { dataPart, type Message } from "../../message.ts";
 import { fieldsOf, messageOf } from "../message-of.ts";
 import { asRejected } from "../parts.ts";
 import { unwrapped } from "./values.ts";
@@ -33,8 +29,6 @@ const refusalText =
 const handBackText = /^(?:Transferring|Successfully transferred) back to [^\n]+$/;
 const limitText = /^(?:Model call limits exceeded|(?:Tool|'[^']+' tool) call limit reached):/;
 const modelFailureText = /^Model call failed after \d+ attempts? with /;
-
-const wordingKeys = new WeakMap<Message, string>();
 
 /** Returns undefined for an empty message, and for a value that is no message. */
 export function itemOf(value: unknown): Item | undefined {
@@ -63,28 +57,6 @@ export function unknownItemOf(value: unknown): Item | undefined {
   const isEmpty =
     value === null || content === "" || content === null || (Array.isArray(content) && content.length === 0);
   return isEmpty ? undefined : { message: { role: "notice", parts: [dataPart("message", value)] } };
-}
-
-/** Is equal for the same wording of a message, also after the reducer has parsed the arguments of its calls. */
-export function wordingKeyOf(message: Message): string {
-  const key =
-    wordingKeys.get(message) ??
-    contentKeyOf({ role: message.role, parts: message.parts.map(withParsedArguments) });
-  wordingKeys.set(message, key);
-  return key;
-}
-
-/** Items that have the same {@link wordingKeyOf} still do afterwards. */
-export function abridgedItem(item: Item | undefined, abridger: Abridger): Item | undefined {
-  if (item?.message === undefined) return item;
-  const parts = item.message.parts.map(withParsedArguments);
-  return { ...item, message: abridger.message({ ...item.message, parts }) };
-}
-
-function withParsedArguments(part: Part): Part {
-  if (part.kind !== "call" || !isString(part.arguments)) return part;
-  const text = textOf(part.arguments);
-  return { ...part, arguments: jsonOf(parsed(text) ?? text) };
 }
 
 function withFrameworkMeaning(message: Message, fields: JsonObject): Message {

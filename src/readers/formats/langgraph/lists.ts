@@ -7,12 +7,12 @@
 
 import { documentLimits } from "../../../core/document-limits.ts";
 import { scanValue } from "../../../core/json-scan.ts";
-import { parsed } from "../../../core/payload.ts";
+import { parsedAsWritten } from "../../../core/payload.ts";
 import { utf8Of } from "../../../core/readable-payload.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { Abridger } from "../abridger.ts";
 import { bytesOf } from "../history/timeline.ts";
-import { abridgedItem, type Item, itemOf, unknownItemOf } from "./items.ts";
+import { type Item, itemOf, unknownItemOf } from "./items.ts";
 import { elementsOf, mainChannel } from "./values.ts";
 
 /** Equal lists are the same object. The empty list is `undefined`. */
@@ -143,7 +143,7 @@ export class Lists {
     if (known !== undefined) return known;
     // A slice keeps the whole text alive.
     const json = text.length > 2 * slice.length ? structuredClone(slice) : slice;
-    const value = parsed(json);
+    const value = parsedAsWritten(json);
     return value === undefined ? undefined : this.#added(channel, json, value);
   }
 
@@ -166,7 +166,7 @@ export class Lists {
       this.keptBytes += length;
       return { key: json, length, item: whole };
     }
-    const item = abridgedItem(whole, this.#abridger);
+    const item = whole?.message ? { ...whole, message: this.#abridger.message(whole.message) } : whole;
     this.keptBytes += bytesPerDigest + (item?.message === undefined ? 0 : bytesOf(item.message));
     const bytes = encoder.encode(json);
     return { key: this.#abridger.digest(bytes), length, byteLength: bytes.length, item };

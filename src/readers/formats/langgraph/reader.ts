@@ -9,11 +9,12 @@ import { stepRecordKey } from "../../../adapters/langgraph/layout.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
-import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
+import type { FormatReader, History, HistoryOptions, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { caveatOfType, caveatsOf } from "./caveats.ts";
 import { disclosure } from "./disclosure.ts";
+import { isLinearThread, isWritten, lessonsOfThread, repeatedMessagesOf } from "./linear-thread.ts";
 import { messagesOf } from "./messages.ts";
 import { joinedWithRecord } from "./pruned-steps.ts";
 import { Player, type Replay } from "./replay.ts";
@@ -61,19 +62,22 @@ class LangGraphReader implements FormatReader {
     return "unreadable";
   }
 
-  history(): History {
+  history({ isResumed = false }: HistoryOptions = {}): History {
     const thread = this.#thread;
-    const replay = this.#replay();
+    const whole = this.#replay();
+    const replay = isResumed ? { ...whole, slots: whole.slots.filter(isWritten) } : whole;
     const { messages, unrecorded } = joinedWithRecord(messagesOf(replay, thread.nodes), thread.stepRecord);
     this.#messages = messages.map((message, at) => {
       const known = this.#messages[at];
       return known !== undefined && isSame(known, message) ? known : message;
     });
     return {
-      messages: this.#messages,
+      messages: isResumed ? [...repeatedMessagesOf(whole), ...this.#messages] : this.#messages,
       users: thread.users,
       entryUsers: thread.users,
       lacksBeginning: replay.lacksBeginning,
+      isLinear: isLinearThread(thread, replay),
+      lessons: lessonsOfThread(replay),
       caveats: [...this.#caveats, ...caveatsOf(thread, replay, { messages, unrecorded })],
     };
   }

@@ -8,7 +8,8 @@ import { firstIndexWhere } from "../../../core/bisect.ts";
 import type { Message, Source } from "../../message.ts";
 import { aligned, overlapOf } from "./alignment.ts";
 import { type Chain, type ChatState, type Known, recentOf } from "./chat-state.ts";
-import { type Item, wordingKeyOf } from "./items.ts";
+import { contentKeyOf } from "../history-order.ts";
+import type { Item } from "./items.ts";
 import type { List } from "./lists.ts";
 import { type Slot, Slots, type Wording } from "./slots.ts";
 import type { Content, Value } from "./steps.ts";
@@ -104,10 +105,10 @@ export class Recogniser {
     // A list without any id may be a plain copy of messages that have them.
     const hasIds = repeats.some(({ id }) => id !== undefined);
     const known = recent.map(
-      ({ slot, wording }) => (hasIds ? slot.id : undefined) ?? wordingKeyOf(wording.message),
+      ({ slot, wording }) => (hasIds ? slot.id : undefined) ?? contentKeyOf(wording.message),
     );
     const next = repeats.map(
-      (wording) => (open.has(wording) ? undefined : wording.id) ?? wordingKeyOf(wording.message),
+      (wording) => (open.has(wording) ? undefined : wording.id) ?? contentKeyOf(wording.message),
     );
     if (relation === "unsure" && [0, next.length].includes(overlapOf(known, next))) return matches;
     // Questions alone repeat only those that have no answer yet.

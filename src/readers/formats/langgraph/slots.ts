@@ -5,7 +5,8 @@
  */
 
 import type { Message, Source } from "../../message.ts";
-import { type Item, wordingKeyOf } from "./items.ts";
+import { contentKeyOf } from "../history-order.ts";
+import type { Item } from "./items.ts";
 import type { Event } from "./timeline.ts";
 
 /** The first appearance of a message in one wording. */
@@ -65,9 +66,9 @@ export class Slots {
 
   withContentOf({ message }: Wording): Slot | undefined {
     for (const slot of this.all.slice(this.#indexed))
-      this.#byContent.set(wordingKeyOf(slot.first.message), slot);
+      this.#byContent.set(contentKeyOf(slot.first.message), slot);
     this.#indexed = this.all.length;
-    return this.#byContent.get(wordingKeyOf(message));
+    return this.#byContent.get(contentKeyOf(message));
   }
 
   /** Notes a further appearance of a message, which may give it its id. Returns the first appearance of that wording. */
@@ -79,14 +80,14 @@ export class Slots {
     }
     const known = knownWording(slot, wording.message);
     if (known !== undefined) return known;
-    slot.wordings ??= new Map([[wordingKeyOf(slot.first.message), slot.first]]);
-    slot.wordings.set(wordingKeyOf(wording.message), wording);
+    slot.wordings ??= new Map([[contentKeyOf(slot.first.message), slot.first]]);
+    slot.wordings.set(contentKeyOf(wording.message), wording);
     slot.latest = wording;
     return wording;
   }
 }
 
 function knownWording({ first, wordings }: Slot, message: Message): Wording | undefined {
-  const isFirst = first.message === message || wordingKeyOf(first.message) === wordingKeyOf(message);
-  return isFirst ? first : wordings?.get(wordingKeyOf(message));
+  const isFirst = first.message === message || contentKeyOf(first.message) === contentKeyOf(message);
+  return isFirst ? first : wordings?.get(contentKeyOf(message));
 }

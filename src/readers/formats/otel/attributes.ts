@@ -7,7 +7,8 @@
 
 import { asList, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
-import { parsed } from "../../../core/payload.ts";
+import { parsedAsWritten } from "../../../core/payload.ts";
+import { mayBeJson } from "../values.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { repeatedItems } from "./repeated-items.ts";
 import { attributeText } from "./telemetry-record.ts";
@@ -21,8 +22,15 @@ const firstIndex = /\.\d+(?:\.|$)/;
 
 /** Returns the value of a string that is JSON; any other value as it is. */
 export function decoded(value: unknown): unknown {
-  if (typeof value !== "string" || !/^\s*["[{]/.test(value)) return value;
-  return repeatedItems()?.parsed(value) ?? parsed(value, undefined, valuesMax) ?? value;
+  if (!mayBeJson(value)) return value;
+  return repeatedItems()?.parsed(value) ?? parsedAsWritten(value, valuesMax) ?? value;
+}
+
+/** Returns what `unwrap` finds in a value, or in the JSON of a string. If that is the whole object or list, the string stays. */
+export function unwrapped(given: unknown, unwrap: (value: unknown) => unknown): unknown {
+  const value = decoded(given);
+  const inner = unwrap(value);
+  return inner === value && typeof value === "object" ? given : inner;
 }
 
 const decodedValuesOf = lastResult<JsonObject, Map<string, unknown>>(() => new Map());

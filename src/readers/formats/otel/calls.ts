@@ -83,9 +83,11 @@ export function callsOf<Span extends SpanFacts>(
     calls.push(call);
   }
   addFetches(calls, spans);
-  // A layer may lack the usage or a part of it, or may not have seen the failure.
-  const weight = ({ tokens, isError }: Span): number =>
-    tokens === undefined ? Number(isError) : 2 + Number(tokens.input > 0 && tokens.output > 0);
+  // A layer may lack the usage or a part of it, may estimate it, or may not have seen the failure.
+  const weight = ({ tokens, isError, mayEstimateTokens }: Span): number =>
+    tokens === undefined
+      ? Number(isError)
+      : 2 + (tokens.input > 0 && tokens.output > 0 ? (mayEstimateTokens ? 1 : 2) : 0);
   return calls.map((call) => call.sort((one, other) => weight(other) - weight(one)));
 }
 

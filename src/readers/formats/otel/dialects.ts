@@ -272,6 +272,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     output: ["lmnr.span.output"],
   },
   "any-agent": {
+    cost: ["gen_ai.usage.total_cost"],
     inputCost: ["gen_ai.usage.input_cost"],
     outputCost: ["gen_ai.usage.output_cost"],
     input: ["gen_ai.tool.args"],

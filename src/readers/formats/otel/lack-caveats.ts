@@ -47,6 +47,12 @@ export const noResult: Caveat = {
   lack: { fact: "text" },
 };
 
+export const noToolCall: Caveat = {
+  kind: "missing",
+  text: "a tool's result is recorded without its call, so the tool has no name: trace the tools too",
+  affectsSums: true,
+};
+
 export const noTokens: Caveat = {
   kind: "missing",
   text: "the tokens of a model's call are not recorded",
@@ -64,6 +70,18 @@ export const streamWithoutUsage: Caveat = {
 export const guessedTokens: Caveat = {
   kind: "unknown",
   text: "the tokens of a model's call have no known names, so they are guessed: record gen_ai.usage.* on the span of each call",
+  affectsSums: true,
+};
+
+export const estimatedTokens: Caveat = {
+  kind: "unknown",
+  text: "if a call was streamed, its tokens are an estimate of OpenLLMetry, and too low: trace OpenAI's SDK with another instrumentation",
+  affectsSums: true,
+};
+
+export const bareCall: Caveat = {
+  kind: "unknown",
+  text: "a span of a model's call has no contents beside one that has, so one call may count twice: record gen_ai.response.id on both",
   affectsSums: true,
 };
 
@@ -109,6 +127,14 @@ export function unusedTokens(places: Places): Caveat {
     text: `${unusedTokensStart}${places.text} are not in the sums: ${remedy}`,
     affectsSums: true,
     lack: { fact: "tokens" },
+  };
+}
+
+export function unusedCost(places: Places): Caveat {
+  return {
+    kind: "unknown",
+    text: `a cost that arrived in ${places.text} is not in the sums: record gen_ai.usage.cost on the span of each call`,
+    affectsSums: true,
   };
 }
 

@@ -7,6 +7,8 @@
 import type { Caveat } from "../../caveat.ts";
 import type { Message } from "../../message.ts";
 import {
+  bareCall,
+  estimatedTokens,
   guessedTokens,
   noAnswer,
   noConversationId,
@@ -14,13 +16,14 @@ import {
   noResult,
   noText,
   noTokens,
+  noToolCall,
   streamWithoutUsage,
 } from "./lack-caveats.ts";
 import { hasStandIn } from "./leftovers/stand-ins.ts";
 import { redactedValue, unknownDialect } from "./span-caveats.ts";
 import { idOf } from "./calls.ts";
 import type { Span } from "./trace.ts";
-import type { ModelCall } from "./turns/model-calls.ts";
+import { type ModelCall, neighboursMax } from "./turns/model-calls.ts";
 import type { Outline } from "./turns/outline.ts";
 import { isStoppedTool } from "./turns/stopped-runs.ts";
 import { notRecorded, textOf, wordsOf } from "./turns/wording.ts";
@@ -38,12 +41,53 @@ export function lacksOfChat(
   const hasUntoldGuess =
     outline.purposes.some(({ call }) => hasGuessedTokens(call)) &&
     !known.some(({ text }) => text === unknownDialect.text);
+  const bare = bareCallsOf(outline);
+  const rest = {
+    ...outline,
+    purposes: outline.purposes.filter(({ call }) => !bare.has(call)),
+    turns: outline.turns.filter(({ opening }) => !bare.has(opening.first)),
+  };
   return [
-    ...(known.some(explainsText) ? [] : lacksOfText(outline, messages)),
-    ...(known.some(({ affectsSums }) => affectsSums) ? [] : lacksOfTokens(outline)),
+    ...(known.some(explainsText) ? [] : lacksOfText(rest, messages)),
+    ...(known.some(({ affectsSums }) => affectsSums) ? [] : lacksOfTokens(rest)),
+    ...(lacksToolCall(messages) ? [noToolCall] : []),
+    ...(bare.size > 0 ? [bareCall] : []),
+    ...(outline.purposes.some(({ call }) => mayBeEstimated(call)) ? [estimatedTokens] : []),
     ...(hasUntoldGuess ? [guessedTokens] : []),
     ...(isAlone ? [noConversationId] : []),
   ];
+}
+
+/** Only a history that was trimmed before the first traced question explains a result without its call. */
+function lacksToolCall(messages: readonly Message[]): boolean {
+  const firstAt = messages.findIndex(({ role, fromHistory }) => role === "user" && fromHistory === undefined);
+  return messages.some(
+    ({ parts: [part], fromHistory }, at) =>
+      at > firstAt && fromHistory === "turn" && part?.kind === "result" && part.name === undefined,
+  );
+}
+
+/** Returns the calls without any contents that overlap a complete call of their trace. They may be steps of that call. */
+function bareCallsOf({ purposes }: Outline): Set<ModelCall> {
+  const calls = purposes.map(({ call }) => call).filter(isAnswered);
+  const isBare = (call: ModelCall, at: number): boolean =>
+    (call.lastInput ?? call.answer ?? call.tokens ?? idOf(call.layers)) === undefined &&
+    calls
+      .slice(Math.max(0, at - neighboursMax), at + neighboursMax)
+      .some(
+        ({ span, answer, tokens }) =>
+          span.traceId === call.span.traceId &&
+          (answer && tokens) !== undefined &&
+          span.startNs <= call.span.endNs &&
+          call.span.startNs <= span.endNs,
+      );
+  return new Set(calls.filter(isBare));
+}
+
+/** Only a text is estimated. */
+function mayBeEstimated(call: ModelCall): boolean {
+  const isOnlyCall = call.answer !== undefined && wordsOf(call.answer) === "";
+  return call.span.mayEstimateTokens === true && hasTokens(call) && !isOnlyCall;
 }
 
 function explainsText({ kind, text }: Caveat): boolean {

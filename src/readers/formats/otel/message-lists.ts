@@ -14,6 +14,7 @@ import { isRepr, parsedRepr } from "./python-repr.ts";
 import { cutValue, shortenedValue, unknownRequest } from "./span-caveats.ts";
 import { callOf, isMessage, messageOf, partsOf } from "./span-messages.ts";
 import { hasCutMark, isMissingValue, isPrintedObject } from "./stock-texts.ts";
+import { contains, wordsOf } from "./turns/wording.ts";
 
 export interface MessageList {
   readonly messages: readonly Message[];
@@ -34,6 +35,8 @@ export const blankAnswer: MessageList = { messages: [{ role: "assistant", parts:
 const usualRoles: ReadonlySet<string> = new Set(["user", "assistant", "system", "tool"]);
 /** OpenLIT and LlamaIndex print a history as one text, with the role before each message. */
 const printedRole = /(?:^|\n)(system|developer|user|assistant|tool): /;
+/** Langtrace has only the list of an answer's tool calls in a history, and blank ones unless they are the SDK's objects. */
+const callMembers = /^id,type(?:,function)?$/;
 
 /** `role` is for messages that name none. */
 export function listOf(value: unknown, role: string): MessageList {
@@ -80,7 +83,7 @@ export function responseOf(recorded: unknown, text: unknown): MessageList {
   const value = parsedRepr(recorded);
   if (isEmpty(value) || isMissingValue(value)) return noMessages;
   const choices = choicesIn(value);
-  if (choices.length > 0) return { ...asChoices(listOf(choices, "assistant")), isResponse: true };
+  if (choices.length > 0) return { ...asChoices(listOf(choices, "assistant"), choices), isResponse: true };
   if (isBlankResponse(value)) return { ...blankAnswer, isResponse: true };
   const { messages, replies, output, text: answer } = asObject(value);
   const listed = messages ?? replies ?? output ?? value;
@@ -123,14 +126,21 @@ export function choicesIn(response: unknown): readonly unknown[] {
     .filter(isJsonObject);
 }
 
-export function asChoices(list: MessageList): MessageList {
-  return { ...list, messages: list.messages.slice(0, 1), otherChoices: list.messages.slice(1) };
+/** `items` are the records of the messages, each with its own reason to end. */
+export function asChoices(list: MessageList, items: readonly unknown[] = []): MessageList {
+  const choices = list.messages.map((message, at) => ({
+    ...message,
+    finish: finishIn([asObject(items[at])]),
+  }));
+  return { ...list, messages: list.messages.slice(0, 1), otherChoices: choices.slice(1) };
 }
 
 export function withInstructions(list: MessageList, instructions: unknown): MessageList {
-  if (instructions === undefined || list.messages[0]?.role === "system") return list;
-  const parts = partsOf(asObject(instructions)["parts"] ?? instructions);
-  return parts.length === 0 ? list : { ...list, messages: [{ role: "system", parts }, ...list.messages] };
+  const [first] = list.messages;
+  const apart = { role: "system", parts: partsOf(asObject(instructions)["parts"] ?? instructions) };
+  const isListed =
+    first?.role === "system" && (wordsOf(first) === "" || contains(apart, first) || contains(first, apart));
+  return apart.parts.length === 0 || isListed ? list : { ...list, messages: [apart, ...list.messages] };
 }
 
 /** LangChain has a list for each prompt of a batch, and takes a pair of role and text as a message. */
@@ -138,6 +148,9 @@ export function itemsIn(value: unknown): unknown[] {
   return (Array.isArray(value) ? asList(value) : [value ?? []]).flatMap((item) => {
     if (isRepr(item)) return printedMessagesIn(item) ?? item;
     if (!Array.isArray(item)) return isToolDefinition(item) ? [] : item;
+    const calls = asList(item).map(asObject);
+    if (calls.length > 0 && calls.every((call) => callMembers.test(Object.keys(call).join())))
+      return { role: "assistant", tool_calls: calls.filter((call) => "function" in call) };
     const [role, content] = asList(item);
     return typeof role === "string" && item.length === 2 ? { role, content } : asList(item);
   });

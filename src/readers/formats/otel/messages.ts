@@ -7,6 +7,7 @@
 
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
+import type { HistoryOptions } from "../format-reader.ts";
 import { untracedModel } from "./lack-caveats.ts";
 import { lacksOfChat } from "./lacks.ts";
 import { withSilentTraces } from "./leftovers/silent-traces.ts";
@@ -14,8 +15,10 @@ import { conversationSegmentOf } from "./pointers.ts";
 import { caveatsOfProjects } from "./projects.ts";
 import { droppedAttributes } from "./span-caveats.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
+import { spansNamed } from "./trace-parts.ts";
 import type { Span, Trace } from "./trace.ts";
 import { type KeptNarrations, narrate } from "./turns/kept-narrations.ts";
+import { claimsOfChat, isLinearChat, lessonsOfChat } from "./turns/linear-chat.ts";
 import { type Outline, outlineOf } from "./turns/outline.ts";
 import { settingOf } from "./turns/setting.ts";
 import { timelineOf } from "./turns/timeline.ts";
@@ -24,6 +27,12 @@ import { TracedTurns, type TurnSpans } from "./turns/turn-labels.ts";
 const guessedChat: Caveat = {
   kind: "missing",
   text: "the spans do not say which model call answered the user: record the question and the answer on a span around each turn",
+  affectsSums: false,
+};
+
+const guessedTurns: Caveat = {
+  kind: "missing",
+  text: "the spans do not say whether the user or the program made a further request within one span, so it is shown as a turn: record a span around each turn",
   affectsSums: false,
 };
 
@@ -59,21 +68,23 @@ const unrecordedResultOfTracedTools: Caveat = {
 /** `id` is the conversation's context, or that of a trace which names no conversation. Parents come first. */
 export function spansOfConversation(id: string, traces: readonly Trace[]): Span[] {
   const own = conversationSegmentOf(id);
-  return traces.flatMap(({ contextId, spans }) =>
-    spans.filter(({ conversation }) => contextId === id || conversation === own),
-  );
+  return traces.flatMap(({ contextId, spans }) => (contextId === id ? spans : spansNamed(spans, own)));
 }
 
-export type ToldSpans = Pick<Conversation, "messages" | "caveats">;
+export type ToldSpans = Pick<Conversation, "messages" | "caveats" | "isLinear" | "lessons" | "claims">;
+
+export interface Telling extends Pick<HistoryOptions, "isResumed"> {
+  readonly kept?: KeptNarrations | undefined;
+}
 
 /** Takes the spans of one chat. With `userOf`, each message has a `user`. Yields after each call, so that the caller can pause. */
 export function* tellSpans(
   spans: readonly Span[],
   userOf?: (span: Span) => string,
-  kept?: KeptNarrations,
+  { kept, isResumed = false }: Telling = {},
 ): Generator<void, ToldSpans> {
   const outline = yield* outlineOf(spans);
-  const [setting, events] = [settingOf(outline), [...timelineOf(outline)]];
+  const [setting, events] = [settingOf(outline, isResumed), [...timelineOf(outline)]];
   const narration = yield* kept?.narrate(spans[0], setting, events) ?? narrate(setting, events);
   // The entry of a message does not tell its user: an answer may be known only from the history of another's turn.
   const users: string[] = [];
@@ -94,6 +105,7 @@ export function* tellSpans(
     caveats.push(
       spans.some(({ kind }) => kind === "tool") ? unrecordedResultOfTracedTools : unrecordedResult,
     );
+  if (outline.turns.some(({ run }) => run.mayBeOneTurn)) caveats.push(guessedTurns);
   if (outline.isGuess) caveats.push(guessedChat);
   else if (outline.hasGuessedQuestion) caveats.push(guessedQuestion);
   if (narration.inputs.hasUntracedSummary)
@@ -104,7 +116,13 @@ export function* tellSpans(
     return labels === undefined ? message : { ...message, labels };
   });
   const owned = userOf ? messages.map((each, at) => ({ ...each, user: users[at] })) : messages;
-  return { messages: withSilentTraces(owned, outline.tree, userOf), caveats };
+  const isLinear = isLinearChat(outline);
+  return {
+    messages: withSilentTraces(owned, outline.tree, userOf),
+    caveats,
+    isLinear,
+    ...(isLinear && { lessons: lessonsOfChat(outline), claims: claimsOfChat(outline) }),
+  };
 }
 
 function hasDroppedAnswer({ purposes }: Outline): boolean {

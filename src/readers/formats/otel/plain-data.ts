@@ -4,23 +4,24 @@
  * @module
  */
 
-import { isJsonObject } from "../../../core/json-values.ts";
+import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { sameBytes } from "../../../core/same-bytes.ts";
+import { asWritten } from "../../../core/written-numbers.ts";
 
 const valueBytes = 8;
 
-/** The order of members counts, because evidence quotes it. */
+/** The order of members and the spelling of numbers count, because evidence quotes them. */
 export function isSameData(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) return false;
   if (one instanceof Uint8Array) return other instanceof Uint8Array && sameBytes(one, other);
-  if (Array.isArray(one))
+  const [own, others] = [asWritten(one as JsonObject), asWritten(other as JsonObject)];
+  if (Array.isArray(own))
     return (
-      Array.isArray(other) &&
-      one.length === other.length &&
-      one.every((item, at) => isSameData(item, other[at]))
+      Array.isArray(others) &&
+      own.length === others.length &&
+      own.every((item, at) => isSameData(item, others[at]))
     );
-  const [own, others] = [one as Record<string, unknown>, other as Record<string, unknown>];
   const [names, otherNames] = [Object.keys(own), Object.keys(others)];
   if (Array.isArray(other) || names.length !== otherNames.length) return false;
   return names.every((name, at) => name === otherNames[at] && isSameData(own[name], others[name]));
@@ -48,9 +49,9 @@ export function sizeOfData(value: unknown): number {
 export function copyOfData<Value>(value: Value): Value {
   if (typeof value === "string") return JSON.parse(JSON.stringify(value)) as Value;
   if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
-  if (Array.isArray(value)) return value.map(copyOfData) as Value;
+  if (Array.isArray(value)) return asWritten(value).map(copyOfData) as Value;
   if (!isJsonObject(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, member]) => [name, copyOfData(member)]),
+    Object.entries(asWritten(value)).map(([name, member]) => [name, copyOfData(member)]),
   ) as Value;
 }

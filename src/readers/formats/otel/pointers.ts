@@ -5,8 +5,10 @@
  * @module
  */
 
+import { typeName } from "../../../core/readable-payload.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
+import type { AppendInput } from "../../../core/validate.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { parseJson } from "../values.ts";
@@ -14,6 +16,13 @@ import { parseJson } from "../values.ts";
 /** Takes the context of a trace. */
 export function pointerPayloadOf(contextId: string): Uint8Array {
   return encodeUtf8(JSON.stringify({ context: contextId, traceId: contextId.slice(-32) }));
+}
+
+/** Equals the pointer that the receiver writes, so that either is a retry of the other. */
+export function pointerInputOf(traceId: string): AppendInput & { readonly idempotencyKey: string } {
+  const metadata = [[typeName, "application/json"]] as const;
+  const payload = pointerPayloadOf(traceId);
+  return { key: "trace", payload, metadata, receivedLamport: 0n, idempotencyKey: traceId.slice(-32) };
 }
 
 /** Returns the context of a trace if the entry is a pointer as the server writes it to `PREFIX + SERVICE/CONVERSATION`. */

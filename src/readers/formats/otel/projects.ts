@@ -1,5 +1,5 @@
 /**
- * The id of a conversation has its service, but not its project. So applications that differ only in their project share an id.
+ * The projects of Phoenix. The receiver keeps them apart, but servers up to 0.7.0 stored all projects of a service under its name.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Span } from "./trace.ts";
 
 const mixedProjects: Caveat = {
   kind: "missing",
-  text: "applications that differ only in openinference.project.name share this conversation's id: give each its own OTEL_SERVICE_NAME",
+  text: "applications that differ only in openinference.project.name share this conversation's id, as servers up to 0.7.0 stored them",
   affectsSums: false,
 };
 

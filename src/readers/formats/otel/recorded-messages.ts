@@ -5,8 +5,10 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { unquoted } from "../../../core/payload.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { prose } from "../parts.ts";
+import { finishIn } from "../response/finish.ts";
 import {
   decoded,
   decodedAttribute,
@@ -107,7 +109,9 @@ function listIn(attributes: JsonObject, direction: Direction): MessageList {
   if (direction === "input") return items === undefined ? noMessages : listOf(items, "user");
   if (items === undefined) return aiSdkAnswerOf(attributes);
   const list = listOf(items, "assistant");
-  return areChoices(asList(items), list, attributes) ? asChoices(list) : withSpreadCalls(list, attributes);
+  return areChoices(asList(items), list, attributes)
+    ? asChoices(list, asList(items))
+    : withSpreadCalls(list, attributes);
 }
 
 /** LiteLLM lists only the text of an answer, and has its tool calls in the attributes of the earlier conventions. */
@@ -131,7 +135,7 @@ function areChoices(items: readonly unknown[], { messages }: MessageList, attrib
   if (choicesIn(factValue(attributes, "output")).length > 1) return true;
   return (
     items.every((item) => Boolean(asObject(item)["finish_reason"])) &&
-    messages.every(({ parts }) => parts.some(({ kind }) => kind === "text"))
+    messages.every(({ parts }) => parts.length === 0 || parts.some(({ kind }) => kind === "text"))
   );
 }
 
@@ -159,7 +163,9 @@ function eventMessagesOf(events: readonly SpanEvent[], direction: Direction): Me
     const { content, index } = asObject(body);
     if (content === "<elided>") return noMessages;
     const list = listOf(body, role);
-    return direction === "output" && Number(index) > 0 ? { messages: [], otherChoices: list.messages } : list;
+    if (direction === "input" || !(Number(index) > 0)) return list;
+    const finish = finishIn([asObject(body)]);
+    return { messages: [], otherChoices: list.messages.map((message) => ({ ...message, finish })) };
   });
   return joined(lists);
 }
@@ -172,7 +178,7 @@ function aiSdkAnswerOf(attributes: JsonObject): MessageList {
     ...(reasoning.trim() === "" ? [] : prose("reasoning", reasoning)),
     ...partsOf(attributes["ai.response.text"]),
     ...asList(decoded(attributes["ai.response.toolCalls"])).filter(isJsonObject).map(callOf),
-    ...(object === undefined ? [] : [dataPart("object", decoded(object))]),
+    ...(object === undefined ? [] : [dataPart("object", unquoted(object))]),
   ];
   return parts.length === 0 && attributes["ai.response.text"] !== ""
     ? noMessages

@@ -8,7 +8,7 @@
 import { documentLimits } from "../../../core/document-limits.ts";
 import { scanValue, skipBlanks } from "../../../core/json-scan.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { parsed } from "../../../core/payload.ts";
+import { parsedAsWritten } from "../../../core/payload.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { Message } from "../../message.ts";
 import { copyOfData, sizeOfData } from "./plain-data.ts";
@@ -72,7 +72,7 @@ export class RepeatedItems {
     if (list === undefined) return undefined;
     const [before, after] = [text.slice(0, start), text.slice(list.end)];
     if ((before + after).includes("\\u0000")) return undefined;
-    return withList(parsed(before + JSON.stringify(placeholder) + after), list.items);
+    return withList(parsedAsWritten(before + JSON.stringify(placeholder) + after), list.items);
   }
 
   /** Returns the item that the attributes with these names make up. */
@@ -135,9 +135,9 @@ export class RepeatedItems {
   #itemOf(text: string): JsonItem {
     const known = text.length > itemLengthMax ? undefined : this.#byText.get(text);
     if (known !== undefined) return known;
-    if (!this.takes(text.length)) return { text, value: parsed(text) };
+    if (!this.takes(text.length)) return { text, value: parsedAsWritten(text) };
     const copy = copyOfData(text);
-    const item = { text: copy, value: parsed(copy) };
+    const item = { text: copy, value: parsedAsWritten(copy) };
     this.#byText.set(copy, item);
     this.#readings.set(item.value, {});
     return item;
@@ -154,9 +154,11 @@ export function withRepeatedItems<Result>(items: RepeatedItems, read: () => Resu
   }
 }
 
+/** Changes `value`, because a copy would lose the spelling of its numbers. */
 function withList(value: unknown, items: unknown[]): unknown {
   if (value === placeholder) return items;
-  if (Array.isArray(value)) return value.map((each) => withList(each, items));
-  if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withList(each, items)]));
+  if (Array.isArray(value) || isJsonObject(value))
+    for (const [name, each] of Object.entries(value))
+      if (typeof each !== "number") Object.defineProperty(value, name, { value: withList(each, items) });
+  return value;
 }

@@ -6,8 +6,9 @@
  */
 
 import { asList, asObject, isJsonObject, type JsonObject, objectAt } from "../../../core/json-values.ts";
+import { asWritten } from "../../../core/written-numbers.ts";
 import type { Message } from "../../message.ts";
-import { decoded } from "./attributes.ts";
+import { unwrapped } from "./attributes.ts";
 import { isCutJson } from "./cut-json.ts";
 import { idOfItem, withLastId } from "./message-ids.ts";
 import { itemsIn, listOf } from "./message-lists.ts";
@@ -38,7 +39,7 @@ export function argumentsIn(value: unknown): unknown {
 
 /** LangSmith, OpenLLMetry and Genkit's newer tools wrap a result, and LangChain.js wraps a serialized message. */
 export function resultIn(value: unknown, attributes: JsonObject): unknown {
-  const { output, outputs, kwargs, ...rest } = asObject(value);
+  const { output, outputs, kwargs, ...rest } = asWritten(asObject(value));
   const mayWrap =
     kwargs !== undefined ||
     "langsmith.span.kind" in attributes ||
@@ -50,10 +51,13 @@ export function resultIn(value: unknown, attributes: JsonObject): unknown {
 
 /** Removes the message that LangChain, ADK, LlamaIndex and MCP put around a tool's result. */
 export function toolResultIn(output: unknown): { value: unknown; isError: boolean } {
-  const outer = asObject(output);
+  const outer = asWritten(asObject(asObject(output)["tool_output"] ?? output));
   const message = asObject(outer["data"] ?? outer["kwargs"] ?? outer);
   if (message["tool_call_id"] !== undefined && "content" in message)
-    return { value: withoutTextBlocks(decoded(message["content"])), isError: message["status"] === "error" };
+    return {
+      value: unwrapped(message["content"], withoutTextBlocks),
+      isError: message["status"] === "error",
+    };
   if ("raw_output" in outer && "tool_name" in outer)
     return { value: outer["raw_output"], isError: outer["is_error"] === true };
   if ("id" in outer && "name" in outer && "response" in outer)
@@ -67,7 +71,7 @@ export function withoutToolMessage(value: unknown): unknown {
   const { role, content, ...rest } = asObject(items[0]);
   const isWrapper =
     items.length === 1 && role === "tool" && content !== undefined && Object.keys(rest).length === 0;
-  return isWrapper ? decoded(content) : value;
+  return isWrapper ? content : value;
 }
 
 /** Returns no messages for a program's state, or for an object that was printed. */

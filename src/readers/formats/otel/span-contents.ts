@@ -12,11 +12,11 @@ import {
   type JsonObject,
   scalarText,
 } from "../../../core/json-values.ts";
+import { textOf } from "../../../core/json-view.ts";
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Finish, Message, Part } from "../../message.ts";
-import { parseJson } from "../values.ts";
 import { type AbsentUsage, absentUsageOf } from "./absent-usage.ts";
-import { decoded, factList, factValue } from "./attributes.ts";
+import { decoded, factList, factName, factValue, unwrapped } from "./attributes.ts";
 import { agentContentsOf } from "./coding-agents/records.ts";
 import { isCutJson } from "./cut-json.ts";
 import { type MemberText, memberTextsIn } from "./member-texts.ts";
@@ -140,7 +140,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     output: sideOf(kind === "llm" ? answerSideOf(output, span) : output),
     otherChoices: output.otherChoices ?? [],
     documents: read === searchSideOf ? documentsOf(attributes, output.value) : [],
-    toolState: kind === "tool" ? toolStateOf(span, output.value) : undefined,
+    toolState: kind === "tool" ? toolStateOf(span, decoded(output.value)) : undefined,
     failures: failuresOf(span, events),
     errorType: scalarText(attributes["error.type"]),
     history: listOf(factValue(attributes, "history"), "user").messages,
@@ -204,18 +204,21 @@ function searchSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direc
 }
 
 function toolSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {
-  const { value: recorded = toolValueInMessages(span, events, direction) } = plainSideOf(
-    span,
-    events,
-    direction,
-  );
-  const value = withoutToolMessage(recorded);
+  const { attributes } = span;
+  const { value: plain } = plainSideOf(span, events, direction);
+  const isWhole = typeof plain === "object" && plain === factValue(attributes, direction);
+  const text = isWhole ? attributes[factName(attributes, direction) ?? ""] : undefined;
+  const recorded = text ?? (plain === undefined ? toolValueInMessages(span, events, direction) : plain);
+  const value = unwrapped(recorded, withoutToolMessage);
   if (isCutJson(value)) return { messages: [], value, caveat: cutValue };
-  if (direction === "output") return { messages: [], value: toolResultIn(value).value };
-  const { input, ...rest } = asObject(value);
-  const isWrapped =
-    "langsmith.span.kind" in span.attributes && isJsonObject(input) && Object.keys(rest).length === 0;
-  return { messages: [], value: isWrapped ? input : value };
+  const unwrap = (whole: unknown): unknown => {
+    if (direction === "output") return toolResultIn(whole).value;
+    const { input, ...rest } = asObject(whole);
+    return "langsmith.span.kind" in attributes && isJsonObject(input) && Object.keys(rest).length === 0
+      ? input
+      : whole;
+  };
+  return { messages: [], value: unwrapped(value, unwrap) };
 }
 
 /** Strands records a tool's arguments and its result as messages. */
@@ -225,10 +228,10 @@ function toolValueInMessages(
   direction: Direction,
 ): unknown {
   const { content, message } = asObject(messageEventsOf(events, direction)[0]?.body);
-  if ((content ?? message) !== undefined) return decoded(content ?? message);
+  if ((content ?? message) !== undefined) return content ?? message;
   const part = listedMessagesOf(attributes, events, direction).messages[0]?.parts[0];
-  if (part?.kind === "call") return parseJson(part.arguments);
-  if (part?.kind === "result") return parseJson(part.value);
+  if (part?.kind === "call") return textOf(part.arguments);
+  if (part?.kind === "result") return textOf(part.value);
   return part?.kind === "text" ? part.text : undefined;
 }
 

@@ -10,6 +10,8 @@ import { unlessThrown } from "../../../core/unless-thrown.ts";
 type Attributes = Readonly<Record<string, unknown>>;
 
 export const genAiConversationAttribute = "gen_ai.conversation.id";
+/** Of a resource: the project of Phoenix. */
+export const projectAttribute = "openinference.project.name";
 
 /** OpenLLMetry and the AI SDK pass on properties whose names the application chooses. */
 export const propertyPrefixes = [

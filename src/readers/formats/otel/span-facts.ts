@@ -22,8 +22,8 @@ export interface SpanFacts {
   readonly isInterrupted: boolean;
   /** Set for a call of a model that has no status, tokens, finish or response id. */
   readonly hasNoEnding?: true;
-  /** Set for a call without an operation, tokens or a response id: it has only a model, or also contents. */
-  readonly impliedBy?: "model" | "contents";
+  /** Set for a call without tokens or a response id that has only a model, a model and contents, or its kind and no contents. */
+  readonly impliedBy?: "model" | "contents" | "kind";
   /** Set if it has only fetched the response of an earlier call. */
   readonly isFetch?: true;
   readonly tool: string | undefined;
@@ -33,6 +33,8 @@ export interface SpanFacts {
   readonly tokens: Tokens | undefined;
   /** Set if no known name has told them. */
   readonly hasGuessedTokens?: true;
+  /** Set if the instrumentation counts the tokens of a stream itself, and does not mark streams. */
+  readonly mayEstimateTokens?: true;
   /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
   readonly ownUsage: Tokens | undefined;
   readonly cost: number | undefined;

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { attributeValue } from "./span-conversation.ts";
 import { decodedAttribute, factName, factText, factValue } from "./attributes.ts";
@@ -75,6 +75,7 @@ function namedKindOf(attributes: JsonObject): string | undefined {
 /** The conventions allow any name for an operation, and early instrumentations give none. */
 function impliedKindOf(attributes: JsonObject): string {
   if ("db.vector.query.content" in attributes || findsDocuments(attributes)) return "retriever";
+  if (hasExchange(attributes)) return "llm";
   if (factName(attributes, "kind") !== undefined) return "other";
   if (factName(attributes, "history") !== undefined) return "agent";
   const mayBeTool = "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes);
@@ -87,6 +88,14 @@ function impliedKindOf(attributes: JsonObject): string {
   const wouldNameKind =
     namesKind(attributes) || ("gen_ai.provider.name" in attributes && "http.route" in attributes);
   return hasCalled || !wouldNameKind ? "llm" : "other";
+}
+
+/** A span that takes a request with messages, and returns a provider's whole response, describes a call. */
+function hasExchange(attributes: JsonObject): boolean {
+  if (!factText(attributes, "output")?.includes('"usage"')) return false;
+  const { id, model, usage } = asObject(factValue(attributes, "output"));
+  const isResponse = typeof id === "string" && typeof model === "string" && isJsonObject(usage);
+  return isResponse && Array.isArray(asObject(factValue(attributes, "input"))["messages"]);
 }
 
 /** Langfuse for JavaScript gives a retriever a plain span. It takes a text, and returns LangChain's documents. */

@@ -13,10 +13,12 @@ import {
   objectAt,
   scalarText,
 } from "../../../core/json-values.ts";
+import { unquoted } from "../../../core/payload.ts";
+import { asWritten } from "../../../core/written-numbers.ts";
 import { dataPart, jsonOf, type Message, type Part, type ToolCall } from "../../message.ts";
 import * as stored from "../message-of.ts";
 import * as provider from "../parts.ts";
-import { parseJson } from "../values.ts";
+import { valueIn } from "../values.ts";
 import { decoded } from "./attributes.ts";
 import { repeatedItems } from "./repeated-items.ts";
 import { isRedaction, isRefusal, isRelayed, isSummary, withoutPlaceholders } from "./stock-texts.ts";
@@ -68,13 +70,15 @@ export function partsOf(content: unknown): Part[] {
 
 export function callOf(outer: JsonObject): ToolCall {
   const call = asObject(outer["tool_call"] ?? outer);
-  const { name, toolName, input, args, server_tool_call, ...rest } = asObject(call["function"] ?? call);
+  const { name, toolName, input, args, server_tool_call, ...rest } = asObject(
+    call["function"] ?? call["custom"] ?? call,
+  );
   const given = rest["arguments"] ?? input ?? args ?? server_tool_call ?? rest["tool.args"] ?? {};
   return {
     kind: "call",
     id: firstText(call["call_id"], call["toolCallId"], call["tool_call_id"], call["id"]) ?? "",
     name: firstText(name, toolName, rest["tool_name"], rest["tool.name"], call["name"], call["type"]) ?? "",
-    arguments: jsonOf(decoded(given)),
+    arguments: jsonOf(unquoted(given)),
   };
 }
 
@@ -88,7 +92,7 @@ export function withoutTextBlocks(result: unknown): unknown {
 }
 
 /** OpenInference, a choice of OpenAI and a candidate of Gemini each wrap the fields of a message. */
-function fieldsOf(outer: JsonObject): JsonObject {
+export function fieldsOf(outer: JsonObject): JsonObject {
   const inner = outer["message"] ?? outer["prompt"] ?? outer["completion"];
   if (isJsonObject(inner)) return inner;
   const content = objectAt(outer, "content");
@@ -99,11 +103,11 @@ function fieldsOf(outer: JsonObject): JsonObject {
 function frameworkMessageOf(outer: JsonObject): Message | undefined {
   const fields = fieldsOf(outer);
   const message = "role" in fields ? undefined : stored.messageOf(fields);
-  return message && { role: message.role, parts: message.parts.map(withDecodedArguments) };
+  return message && { role: message.role, parts: message.parts };
 }
 
 function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message {
-  const fields = fieldsOf(outer);
+  const fields = asWritten(fieldsOf(outer));
   const named = firstText(fields["role"])?.toLowerCase() ?? defaultRole;
   const role = roles.get(named) ?? named;
   const { parts, contents, content, blocks, text, message } = fields;
@@ -142,7 +146,7 @@ function withDenials(parts: Part[], blocks: unknown): Part[] {
   if (!asList(blocks).some((block) => asObject(block)["approved"] === false)) return parts;
   return parts.flatMap((part) => {
     if (part.kind !== "result") return part;
-    const { denied, reason } = asObject(parseJson(part.value));
+    const { denied, reason } = asObject(valueIn(part.value));
     return denied === true ? provider.denialParts(part.callId, part.name, reason) : part;
   });
 }
@@ -188,7 +192,7 @@ function callsOf(fields: JsonObject): ToolCall[] {
 
 function partsOfBlock(item: JsonObject): Part[] {
   if (isJsonObject(item["tool_call"])) return [callOf(item)];
-  const block = asObject(item["message_content"] ?? item["tool_call_result"] ?? item);
+  const block = asWritten(asObject(item["message_content"] ?? item["tool_call_result"] ?? item));
   const { type, content, image } = block;
   if (type === undefined && "tool_name" in block && "arguments" in block) return [callOf(block)];
   if (type === undefined && "origin" in block && "result" in block) {
@@ -224,25 +228,29 @@ function partsOfBlock(item: JsonObject): Part[] {
 
 function resultOf({ id, name, status, is_error }: JsonObject, value: unknown): Part[] {
   if (value === undefined || isRedaction(value)) return [];
-  const result = withoutTextBlocks(decoded(value));
+  const result = decoded(value);
   // Gemini's API marks a failed function so.
   const isOnlyError = isJsonObject(result) && Boolean(result["error"]) && Object.keys(result).length === 1;
   const isError = status === "error" || is_error === true || isOnlyError;
-  return provider.resultParts(firstText(id) ?? "", firstText(name), result, isError);
+  const blocks = Array.isArray(result) ? withoutTextBlocks(result) : value;
+  return provider.resultParts(
+    firstText(id) ?? "",
+    firstText(name),
+    blocks,
+    isError,
+    blocks === result ? value : blocks,
+  );
 }
 
 /** OpenLLMetry and Strands write a list of content blocks as a string of JSON. */
-function blocksIn(content: unknown): unknown {
+export function blocksIn(content: unknown): unknown {
   if (typeof content !== "string" || !content.startsWith("[")) return content;
   const list = asList(decoded(content));
   const isBlock = (block: JsonObject): boolean =>
     typeof block["type"] === "string" || bedrockMember.test(Object.keys(block).join());
-  return list.length > 0 && list.map(asObject).every(isBlock) ? list : content;
-}
-
-/** A model writes arguments as a string, and the span of the tool has them as an object. */
-function withDecodedArguments(part: Part): Part {
-  return part.kind === "call" ? { ...part, arguments: jsonOf(decoded(parseJson(part.arguments))) } : part;
+  // Other objects have a type too.
+  const isContent = list.map(asObject).every(isBlock) && partsOf(list).some(({ kind }) => kind !== "data");
+  return isContent ? list : content;
 }
 
 function withoutStockTexts(part: Part, role: string): Part | Part[] {
@@ -255,7 +263,7 @@ function withoutStockTexts(part: Part, role: string): Part | Part[] {
 
 function withRefusal(part: Part): Part {
   if (part.kind !== "result" || part.value.length > refusalBytesMax) return part;
-  return isRefusal(parseJson(part.value)) ? provider.asRejected(part) : part;
+  return isRefusal(valueIn(part.value)) ? provider.asRejected(part) : part;
 }
 
 /** Providers take the results of tools and a summary of the history in the role of the user. */

@@ -34,6 +34,7 @@ export function hasFailed(span: TelemetryRecord): boolean {
   const isMarked =
     objectAt(span.record, "status")["code"] === errorStatusCode ||
     errorMarks.some(([name, value]) => span.attributes[name] === value) ||
+    hasErrorType(span) ||
     hasEndedByException(span);
   return isMarked && !isWaiting(span) && !endsWith(span, handOverException);
 }
@@ -69,6 +70,12 @@ export function failuresOf(span: TelemetryRecord, events: readonly SpanEvent[]):
 
 export function isException({ name }: SpanEvent): boolean {
   return exceptionEvents.has(name);
+}
+
+/** The GenAI conventions set it only on an operation that has ended in an error. */
+function hasErrorType(span: TelemetryRecord): boolean {
+  const { attributes } = span;
+  return "gen_ai.operation.name" in attributes && Boolean(attributes["error.type"]) && !hasStatus(span);
 }
 
 /**

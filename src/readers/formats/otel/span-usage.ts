@@ -57,6 +57,12 @@ function hasCacheApart({ record, attributes }: TelemetryRecord): boolean {
     : scopesWithCacheApart.has(scope);
 }
 
+/** OpenLLMetry for JavaScript does so for OpenAI's completions, but not for its Responses API. */
+export function mayEstimateTokens({ record, attributes }: TelemetryRecord): boolean {
+  const isOwn = objectAt(record, "scope")["name"] === "@traceloop/instrumentation-openai";
+  return isOwn && factText(attributes, "responseId")?.startsWith("resp_") !== true;
+}
+
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export const usageOf: (span: TelemetryRecord) => WholeUsage = lastResult((span: TelemetryRecord) => {
   const { attributes } = span;
@@ -136,12 +142,17 @@ function extrasOfSpan({ attributes }: TelemetryRecord, counts: Counts): ExtraCou
 }
 
 /** One attribute may name the framework, and another the provider. */
-function providerOfSpan({ attributes }: TelemetryRecord): string | undefined {
+function providerOfSpan({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
+  const caller = resourceAttributes["service.name"];
   const host = factText(attributes, "address");
   let provider = providerOf({ address: host && `${host}:${scalarText(attributes["server.port"]) ?? ""}` });
   for (const attribute of namesOf("provider"))
     if (attribute in attributes)
-      provider ??= providerOf({ name: attributeValue(attributes, attribute), model: modelOf(attributes) });
+      provider ??= providerOf({
+        name: attributeValue(attributes, attribute),
+        model: modelOf(attributes),
+        caller,
+      });
   return provider;
 }
 

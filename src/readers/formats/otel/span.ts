@@ -12,11 +12,19 @@ import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { loopPartOf } from "./running-totals.ts";
+import { projectAttribute } from "./span-conversation.ts";
 import { toolOf } from "./span-fields.ts";
 import { eventsOf } from "./span-events.ts";
 import { isFetch, modelOf, namesKind, requestedModelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, hasStatus, isWaiting, returnedErrorOf } from "./span-status.ts";
-import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
+import {
+  costOfSpan,
+  enclosingKinds,
+  finishOfSpan,
+  mayEstimateTokens,
+  tokensOfSpan,
+  usageOf,
+} from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { withStreamHalf } from "./stream-halves.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
@@ -62,11 +70,12 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     ...(requestedModel !== undefined && requestedModel !== model && { requestedModel }),
     tokens: enclosingKinds.has(kind) ? undefined : tokens,
     ...(usageOf(span).isGuessed && { hasGuessedTokens: true }),
+    ...(kind === "llm" && mayEstimateTokens(span) && { mayEstimateTokens: true }),
     ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
     cost: costOfSpan(span),
     finish: finishOfSpan(span),
     agentName: factText(attributes, "agent"),
-    project: firstText(span.resourceAttributes["openinference.project.name"]),
+    project: firstText(span.resourceAttributes[projectAttribute]),
     callId: callIdOf(kind, attributes),
     ...(loopPart && { loopPart }),
     ...(isStreamed(attributes) && { isStreamed: true }),
@@ -76,11 +85,14 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   if (kind !== "llm") return traffic === undefined ? facts : { ...facts, traffic };
   const hasEnding = hasStatus(span) || (tokens ?? facts.finish ?? facts.callId) !== undefined;
   if (isFetch(attributes)) return { ...facts, isFetch: true };
-  const isImplied = (counted ?? facts.callId) === undefined && !namesKind(attributes);
-  const marked: SpanFacts = isImplied
-    ? { ...facts, impliedBy: hasContents(span) ? "contents" : "model" }
-    : facts;
+  const impliedBy = (counted ?? facts.callId) === undefined ? evidenceOf(span, facts) : undefined;
+  const marked = impliedBy === undefined ? facts : { ...facts, impliedBy };
   return withStreamHalf(hasEnding ? marked : { ...marked, hasNoEnding: true }, span);
+}
+
+function evidenceOf(span: TelemetryRecord, { isError }: SpanFacts): SpanFacts["impliedBy"] {
+  if (!namesKind(span.attributes)) return hasContents(span) ? "contents" : "model";
+  return isError || hasContents(span) ? undefined : "kind";
 }
 
 function hasContents(span: TelemetryRecord): boolean {
@@ -144,7 +156,7 @@ function callIdOf(kind: string, attributes: JsonObject): string | undefined {
   if (named !== undefined) return named;
   const output = asObject(outputOf(attributes));
   return kind === "tool"
-    ? firstText(asObject(output["data"] ?? output["kwargs"] ?? output)["tool_call_id"])
+    ? firstText(asObject(output["data"] ?? output["kwargs"] ?? output)["tool_call_id"], output["tool_id"])
     : firstText(output["id"], objectAt(output, "llm_output")["id"]);
 }
 

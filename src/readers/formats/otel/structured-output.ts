@@ -12,17 +12,6 @@ import { Values } from "./tool-likeness.ts";
 
 /** Of Pydantic AI, the Claude Agent SDK, ADK and LiteLLM. */
 const stockTool = /^(?:final_result(?:_\w+)?|StructuredOutput|set_model_response|json_tool_call)$/;
-/** The settings with which a request leaves the model one tool. */
-const setting = "tool_?choice|allowed_?function_?names|structured_output_format";
-const settingName = new RegExp(`(?:${setting})(?:\\.|$)`, "i");
-/** Instructor describes its tool in the same words each time. */
-const demand = new RegExp(
-  `(?:${setting})": ?(?:"[^"]{1,200}"|[[{][^\\]}]{1,200}(?:}, ?"schema"[^\\]}]{1,200})?)|Correctly extracted \`\\w{1,200}\``,
-  "gi",
-);
-/** Such a setting may also list several tools, or only those that the model is allowed to call. */
-const leavesChoice = /"allowed_tools"|^(?:\w+": ?)?\["[^"]*", ?"/;
-const settingLengthMax = 400;
 /** A function may return its result beside the raw response, or within its state. */
 const resultMembers = [
   "output",
@@ -35,22 +24,19 @@ const resultMembers = [
 ];
 const resultDepthMax = 2;
 
-/** True if the request of a model's span has demanded each tool call of its answer as the form of that answer. */
+/** True if a library has made the one tool of an answer as the form of that answer. A tool that is only forced may run. */
 export function isDemandedOutput(attributes: JsonObject, answers: readonly Message[]): boolean {
   const names = new Set(
     answers.flatMap(({ parts }) => parts.flatMap((part) => (part.kind === "call" ? part.name : []))),
   );
   const [name] = names;
   if (name === undefined || names.size > 1) return false;
-  if (stockTool.test(name)) return true;
-  const namesTool = (text: string): boolean =>
-    (text === name || text.includes(`"${name}"`) || text.includes(`\`${name}\``)) && !leavesChoice.test(text);
-  return Object.entries(attributes).some(([key, value]) => {
-    if (typeof value !== "string") return false;
-    return settingName.test(key)
-      ? namesTool(value.slice(0, settingLengthMax))
-      : value.match(demand)?.some(namesTool);
-  });
+  // Instructor describes its tool in the same words each time.
+  const description = `Correctly extracted \`${name}\``;
+  return (
+    stockTool.test(name) ||
+    Object.values(attributes).some((value) => typeof value === "string" && value.includes(description))
+  );
 }
 
 /** Returns the digests of the objects that a function may have as its result. A list of messages is none. */

@@ -8,7 +8,7 @@ import type { Entry } from "../../../core/entry.ts";
 import { attributeValue } from "./span-conversation.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { decodedPayload } from "../../../core/payload.ts";
-import { voltAgentScope, withVoltAgentNames } from "./voltagent.ts";
+import { withScopedNames } from "./scoped-names.ts";
 
 export interface TelemetryRecord {
   readonly record: JsonObject;
@@ -29,10 +29,9 @@ export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {
 export function recordIn(record: unknown): TelemetryRecord | undefined {
   if (!isJsonObject(record) || !isJsonObject(record["resource"]) || !isJsonObject(record["scope"]))
     return undefined;
-  const attributes = objectAt(record, "attributes");
   return {
     record,
-    attributes: record["scope"]["name"] === voltAgentScope ? withVoltAgentNames(attributes) : attributes,
+    attributes: withScopedNames(objectAt(record, "attributes"), scalarText(record["scope"]["name"])),
     resourceAttributes: objectAt(record["resource"], "attributes"),
   };
 }

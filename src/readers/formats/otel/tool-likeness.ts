@@ -5,9 +5,11 @@
  * @module
  */
 
+import { digitsOf } from "../../../core/exact-json.ts";
 import { isJsonObject } from "../../../core/json-values.ts";
 import { endLengths } from "../../text-ends.ts";
-import { parseJson } from "../values.ts";
+import { jsonOf } from "../../message.ts";
+import { parseJson, valueIn } from "../values.ts";
 import { decoded } from "./attributes.ts";
 import { hashOfData } from "./plain-data.ts";
 import { printedValueOf } from "./python-repr.ts";
@@ -16,7 +18,7 @@ import { printedValueOf } from "./python-repr.ts";
 export type Leaf = readonly [name: string, value: string];
 
 /** The model calls `transfer_to_billing`, and the span is named `handoff to Billing` or `Desk → Billing.handoff`. */
-const handoffName = /transfer_to_|\bhandoff\b/;
+const handoffName = /transfer_to_|\bhandoff(?:\b|_to_)/;
 const nameLengthMax = 256;
 /** Larger values are compared by their outer members. */
 const membersMax = 4096;
@@ -132,6 +134,7 @@ function leavesOf(root: unknown): Leaf[] {
     else if (isJsonObject(value)) members.push(...Object.entries(value).slice(0, room));
     else if (typeof value === "number" || typeof value === "boolean") leaves.push([name, String(value)]);
     else if (typeof value === "string" && value !== "") leaves.push([name, value]);
+    else if (digitsOf(value) !== undefined) leaves.push([name, JSON.stringify(valueIn(jsonOf(value)))]);
   }
   return leaves;
 }

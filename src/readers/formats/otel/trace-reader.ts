@@ -93,6 +93,8 @@ export class TraceReader implements FormatReader {
   readonly #dialect: OwnDialect;
   /** The names in the records after `outlineBytes`. */
   readonly #lateNames = new Set<string>();
+  readonly #conversationNames = new Set<string>();
+  #countedRecords = 0;
   #repeats: Repeats | undefined;
   #headBytes = 0;
 
@@ -113,6 +115,15 @@ export class TraceReader implements FormatReader {
   get records(): readonly ParsedRecord[] {
     this.#endRepeats();
     return this.#records;
+  }
+
+  /** Tells if the records so far have at least so many conversation ids. */
+  namesConversations(count: number): boolean {
+    while (this.#conversationNames.size < count && this.#countedRecords < this.#records.length) {
+      const name = this.#records[this.#countedRecords++]?.conversationName;
+      if (name !== undefined) this.#conversationNames.add(name);
+    }
+    return this.#conversationNames.size >= count;
   }
 
   add(value: StoredValue): Outcome {

@@ -103,19 +103,22 @@ function withPreferredNames(records: readonly PlacedRecord[]): readonly PlacedRe
 
 /**
  * Gateways and applications copy the name of the model to other spans. Such a span is no call if it encloses a certain one, or if it
- * has no contents and the trace has any better call.
+ * has no contents and the trace has any better call. Nor is a span that has only the kind of a call, around one that has more.
  */
 function dropCopiedModels(spans: readonly Span[]): void {
   if (spans.every(({ impliedBy }) => impliedBy === undefined)) return;
-  const isBare = ({ impliedBy, logs }: Span): boolean =>
-    impliedBy === "model" && !logs.some(({ name }) => name.startsWith("gen_ai."));
+  const hasLogs = ({ logs }: Span): boolean => logs.some(({ name }) => name.startsWith("gen_ai."));
+  const isBare = (span: Span): boolean => span.impliedBy === "model" && !hasLogs(span);
   const hasBetter = spans.some((span) => span.kind === "llm" && !isBare(span));
-  const enclosing = new Set<Span | undefined>();
+  const [aroundCall, aroundFuller] = [new Set<Span | undefined>(), new Set<Span | undefined>()];
   for (const span of spans.toReversed()) {
-    if (enclosing.has(span) || (span.kind === "llm" && span.impliedBy === undefined))
-      enclosing.add(span.parent);
-    if (isBare(span) ? hasBetter : span.impliedBy !== undefined && enclosing.has(span))
-      Object.assign(span, { kind: "other" });
+    const { kind, impliedBy, parent } = span;
+    const hasOnlyKind = impliedBy === "kind" && !hasLogs(span);
+    const isCertain = impliedBy === undefined || impliedBy === "kind";
+    if (aroundCall.has(span) || (kind === "llm" && isCertain)) aroundCall.add(parent);
+    if (aroundFuller.has(span) || (kind === "llm" && isCertain && !hasOnlyKind)) aroundFuller.add(parent);
+    const isWrapper = isCertain ? hasOnlyKind && aroundFuller.has(span) : aroundCall.has(span);
+    if (isBare(span) ? hasBetter : isWrapper) Object.assign(span, { kind: "other" });
   }
 }
 

@@ -37,6 +37,9 @@ const property =
 /** One member of one message, where a list of messages is spread over attributes. */
 const messageMember =
   /^(llm\.(?:in|out)put_messages|gen_ai\.(?:prompt|completion))\.(\d+)\.(?:message\.)?(.+)/;
+const instructionEvent = /^gen_ai\.(?:system|developer)\.message$/;
+const instructionAttribute =
+  /(?:^instructions|system_(?:prompt|instructions?|message)|agent\.instructions|prompt_template\.template)$/;
 
 /** Claude Code and Codex put these on each event, or repeat the prompt in them. */
 const agentBookkeeping =
@@ -48,7 +51,8 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   if (found === undefined) return undefined;
   const { record, attributes } = found;
   const messageId = scalarText(record["traceId"]) ?? "";
-  const isMessageEvent = eventOf(record).name.startsWith("gen_ai.");
+  const eventName = eventOf(record).name;
+  const isMessageEvent = eventName.startsWith("gen_ai.");
   const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
   const kind = spanKindOf(found);
   const isOfAgent = programOf(record, attributes) !== undefined;
@@ -58,7 +62,12 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
     { value: record["name"], messageId, isUnique: !/^(?:llm|agent|chain)$/.test(kind) },
     { value: objectAt(record, "status")["message"], label: "error", messageId, isUnique: true },
     { value: record["severityText"], messageId, isUnique: !isMessageEvent },
-    { value: record["body"], messageId: "", isUnique: !isMessageEvent },
+    {
+      value: record["body"],
+      messageId: "",
+      isUnique: !isMessageEvent,
+      isInstruction: instructionEvent.test(eventName),
+    },
     ...attributeContents(others, messageId),
     ...events.flatMap((event) => eventContents(event, messageId)),
     ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
@@ -82,9 +91,13 @@ function textsAndOthers(attributes: JsonObject): [JsonObject, JsonObject] {
 
 function eventContents(event: JsonObject, messageId: string): Content[] {
   const contents = attributeContents(objectAt(event, "attributes"), messageId);
-  if (!ofModels.test(scalarText(event["name"]) ?? ""))
-    return [{ value: event["name"], messageId, isUnique: true }, ...contents];
-  return contents.map(({ value }) => ({ value, messageId: "" }));
+  const name = scalarText(event["name"]) ?? "";
+  if (!ofModels.test(name)) return [{ value: event["name"], messageId, isUnique: true }, ...contents];
+  return contents.map(({ value, isInstruction = instructionEvent.test(name) }) => ({
+    value,
+    messageId: "",
+    isInstruction,
+  }));
 }
 
 function attributeContents(attributes: JsonObject, messageId: string): Content[] {
@@ -99,14 +112,14 @@ function attributeContents(attributes: JsonObject, messageId: string): Content[]
         .getOrInsertComputed(list, () => new Map())
         .getOrInsertComputed(position, () => new Map())
         .set(member, value);
-    else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
-    else if (ofModels.test(name))
-      contents.push({
-        value: withPlainReprs(unquoted(value)),
-        label: property.exec(name)?.[1] ?? "",
-        messageId,
-      });
-    else contents.push({ value, label: name, messageId, isUnique: true });
+    else if (name === "gen_ai.system_instructions")
+      contents.push({ value, messageId: "", isInstruction: true });
+    else {
+      const content = ofModels.test(name)
+        ? { value: withPlainReprs(unquoted(value)), label: property.exec(name)?.[1] ?? "", messageId }
+        : { value, label: name, messageId, isUnique: true };
+      contents.push(instructionAttribute.test(name) ? { ...content, isInstruction: true } : content);
+    }
   }
   for (const messages of lists.values())
     contents.push({ value: Array.from(messages.values(), joinedMessage), messageId });

@@ -1,7 +1,7 @@
 /** A message of Open WebUI's export. */
 
 import { asList, asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { jsonIfValid } from "../../../core/unless-thrown.ts";
+import { unquoted } from "../../../core/payload.ts";
 import { isWorthKeeping, type Message, type Part } from "../../message.ts";
 import { answerFactsOf, messageOf } from "../message-of.ts";
 import { callOf, partsOf, prose, resultParts } from "../parts.ts";
@@ -74,9 +74,9 @@ function toolParts(attributes: string, body: string): Part[] {
   const values = new Map(pairs.map(([, name, value = ""]) => [name, unescaped(value)]));
   const input = values.get("arguments") ?? "{}";
   const output = values.get("result") ?? body;
-  const call = callOf({ id: values.get("id"), name: values.get("name"), input: jsonIfValid(input) ?? input });
+  const call = callOf({ id: values.get("id"), name: values.get("name"), input: unquoted(input) });
   if (values.get("done") !== "true") return [call];
-  return [call, ...resultParts(call.id, call.name, jsonIfValid(output) ?? output, false)];
+  return [call, ...resultParts(call.id, call.name, unquoted(output), false)];
 }
 
 function unescaped(html: string): string {

@@ -1,6 +1,6 @@
 /** A message of a ShareGPT file: `from` and `value`. */
 
-import { unlessThrown } from "../../../core/unless-thrown.ts";
+import { parsedAsWritten } from "../../../core/payload.ts";
 import type { Message } from "../../message.ts";
 import { messageOf } from "../message-of.ts";
 import { Fields } from "../record-fields.ts";
@@ -42,7 +42,7 @@ export function shareGptMessageOf(json: unknown, key?: string): Message | undefi
   const [speaker = "", said] = [firstText(from, named), firstText(value, text, content)];
   const role = roleOfSpeaker(speaker) ?? (speaker === key ? key : undefined);
   if (role === undefined || said === undefined) return undefined;
-  const calls = speaker.endsWith("call") ? unlessThrown((): unknown => JSON.parse(said)) : undefined;
+  const calls = speaker.endsWith("call") ? parsedAsWritten(said) : undefined;
   // Calls have no ids, and a result answers the latest.
   if (calls === undefined) return messageOf({ role, content: said, tool_call_id: "call" });
   return messageOf({ role, tool_calls: [calls].flat().map((call) => ({ ...asObject(call), id: "call" })) });

@@ -5,6 +5,7 @@
  */
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import { asWritten } from "../../../core/written-numbers.ts";
 import { dataPart, isWorthKeeping, type Message, noticeOf, type Part } from "../../message.ts";
 import { withSummaryRole } from "../history/summaries.ts";
 import { asRejected, callOf, fileOf, prose, resultParts } from "../parts.ts";
@@ -102,7 +103,7 @@ function partsOf(part: JsonObject): Part[] {
   const kind = firstText(part["part_kind"]) ?? "part";
   if (kind === "thinking") return prose("reasoning", content);
   if (kind.endsWith("tool-call")) return [callOf({ ...part, name: tool_name })];
-  if (tool_name) return outcomeParts(part);
+  if (tool_name) return outcomeParts(asWritten(part));
   if (kind === "speech") return [transcript, audio].filter(Boolean).flatMap(contentParts);
   if (kind === "compaction" && !content) return [{ kind: "notice", text: "The history was compacted." }];
   const hasContent = content !== undefined && (kind === "text" || kind === "file" || requestRoles.has(kind));

@@ -75,7 +75,7 @@ function messageContents(json: JsonObject): Content[] | undefined {
   if (!isMessage || !("parent" in json) || Object.keys(json).length !== 2) return undefined;
   if (!parts.every((part) => "part_kind" in part)) return undefined;
   return [
-    { value: message["instructions"], messageId: "" },
+    { value: message["instructions"], messageId: "", isInstruction: true },
     // Parts have no ids, but their copies keep the time.
     ...messagesOf(message)
       .flatMap((each) => contentsOf([each], String(each.timeNs ?? "")))

@@ -48,12 +48,16 @@ const uploadBytesPerMs = 256;
 /** Before a slow request is reported, and between two reports. */
 const noticeMs = 10_000;
 
+/** How services such as Alibaba OSS and Tencent COS refuse a bucket in the path. */
+const wantsBucketInHost = /^(?:SecondLevel|PathStyle)DomainForbidden|virtual[- ]?(?:host|style)/i;
+
 export class S3Client {
   readonly #settings: S3Settings;
   readonly #waiting: Waiting;
   readonly #clock: S3Clock;
   readonly #signingKeys = new Map<string, ArrayBuffer>();
   #hasAnswered = false;
+  #hasBucketInHost = false;
   #noticedAtMs = -Infinity;
 
   constructor(settings: S3Settings, waiting: Waiting, clock: S3Clock) {
@@ -67,9 +71,14 @@ export class S3Client {
     const { action, signal = this.#waiting.signal } = request;
     const beganMs = this.#clock.monotonicMs();
     for (let attempts = 1, missedDeadlines = 0; ; attempts += 1) {
+      const hadBucketInHost = this.#hasBucketInHost;
       const outcome = await this.#attempt(request, missedDeadlines, signal);
       if (outcome instanceof Uint8Array) return outcome;
       const { kind, code, message, isTransient, retryAfterMs = 0 } = outcome;
+      if (!hadBucketInHost && wantsBucketInHost.test(`${code} ${message}`)) {
+        this.#hasBucketInHost = true;
+        continue;
+      }
       if ((action === "read" || action === "delete") && ["NoSuchKey", "HTTP 404"].includes(code))
         return undefined;
       const problem = `cannot ${this.#describe(request)}: ${message} (${code})`;
@@ -146,9 +155,12 @@ export class S3Client {
     const headers = new Headers({ "x-amz-content-sha256": hash("sha256", body ?? "", "hex") });
     // A bucket with Object Lock refuses an upload without a checksum; this is the one that every provider knows.
     if (body !== undefined) headers.set("content-md5", hash("md5", body, "base64"));
+    const bucketUrl = this.#hasBucketInHost
+      ? endpoint.replace("://", `://${bucket}.`)
+      : `${endpoint}/${bucket}`;
     return new AwsV4Signer({
       method: methods[action],
-      url: `${endpoint}/${bucket}/${key.split("/").map(uriEncode).join("/")}${search && `?${search}`}`,
+      url: `${bucketUrl}/${key.split("/").map(uriEncode).join("/")}${search && `?${search}`}`,
       headers,
       service: "s3",
       region,

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { EntryReference } from "../../../core/causes.ts";
+import type { ContextShare } from "../../../core/context-share.ts";
 import type { LedgerError } from "../../../core/errors.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { StoredEntry } from "../store-port.ts";
@@ -14,6 +16,7 @@ export interface FollowedContexts {
   readonly prefix: string;
   /** Set if the caller may read only some contexts below `prefix`. */
   readonly readable?: ReadableContexts | undefined;
+  readonly share?: ContextShare | undefined;
 }
 
 export interface ReadableContexts {
@@ -69,11 +72,24 @@ export interface FollowEvent {
 export interface LagRequest extends FollowedContexts {
   /** Empty for the beginning. */
   readonly cursor: string;
+  /** All keys unless given. */
+  readonly key?: string;
+}
+
+export interface WaitingEntry extends EntryReference {
+  /** After this entry. */
+  readonly cursor: string;
 }
 
 /** How far a cursor is behind. */
-export interface Lag {
-  /** Entries below the prefix that follow the cursor, whatever their keys. In a cluster, those of the node that has most. */
+export interface Lag extends EntryCount {
+  /** The next entry of the follower, if it was found. */
+  readonly first?: WaitingEntry | undefined;
+  /** True if the cursor is of another order, so that the follower begins again. */
+  readonly isReplaced?: boolean;
+}
+
+export interface EntryCount {
   readonly entries: number;
   /** True if the count ended at the bound of its work: there may be more. */
   readonly isLowerBound: boolean;

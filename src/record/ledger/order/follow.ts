@@ -1,5 +1,6 @@
 /**
- * Makes a stream of a walk through commit orders: waits for news, sends heartbeats, and leaves out contexts that the caller may not read.
+ * Makes a stream of a walk through commit orders: waits for news, sends heartbeats, and leaves out contexts that the caller may not read,
+ * or that are of another share.
  *
  * @module
  */
@@ -12,6 +13,7 @@ import { fromStoreError } from "../store-failure.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
 import { withErasedRanges } from "./erased-ranges.ts";
 import type { FollowEvent, FollowRequest, OrderWalk } from "./follow-port.ts";
+import { checkShare, isFollowed } from "./followed-contexts.ts";
 import type { UntakenPages } from "./untaken-pages.ts";
 
 export interface FollowParts {
@@ -33,6 +35,7 @@ export async function* follow(
   checkText("prefix", request.prefix);
   checkKeyFilter(request.key);
   checkHeartbeat(request.heartbeatMs);
+  checkShare(request.share);
   const rest: Rest = { end: () => {} };
   // A consumer that is gone may never ask again, so nothing is released by the generator alone.
   using held = new DisposableStack();
@@ -77,12 +80,13 @@ interface Walking {
 
 async function* walkEvents(
   walk: OrderWalk,
-  { key, readable, heartbeatMs }: FollowRequest,
+  request: FollowRequest,
   { clock, rest, count, isOver }: Walking,
 ): AsyncGenerator<readonly FollowEvent[], void> {
+  const { key, heartbeatMs } = request;
   const silenceMs = heartbeatMs === 0 ? Number.POSITIVE_INFINITY : heartbeatMs;
-  const isReadable = ({ news }: FollowEvent): boolean =>
-    readable === undefined || !("contextId" in news) || readable.includes(news.contextId);
+  const isWanted = ({ news }: FollowEvent): boolean =>
+    !("contextId" in news) || isFollowed(request, news.contextId);
   let { cursor } = walk;
   yield [{ news: { kind: "heartbeat" }, cursor }];
   let heartbeatAtMs = clock.monotonicMs() + silenceMs;
@@ -92,7 +96,7 @@ async function* walkEvents(
     rest.end = rested.resolve;
     const step = await walk.step();
     if (isOver()) return;
-    const allowed = step.events.filter(isReadable);
+    const allowed = step.events.filter(isWanted);
     const events = key === "" ? allowed : withErasedRanges(allowed, cursor);
     if (!wasCaughtUp && walk.hasCaughtUp) {
       wasCaughtUp = true;

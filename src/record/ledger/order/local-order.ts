@@ -5,7 +5,7 @@ import { Turns } from "../../../system/tasks/turns.ts";
 import type { ContextTable } from "../context-state.ts";
 import { isBadPage, nodeLogId, oneEntry, type Store, type StoredEntry } from "../store-port.ts";
 import type { WatchRegistry } from "../watch-registry.ts";
-import type { Lag } from "./follow-port.ts";
+import type { EntryCount } from "./follow-port.ts";
 import { hashPrefixBytes, noHashPrefix, type OrderMark, shortId } from "./order-cursor.ts";
 import { type ItemPage, type PageParts, type PageRequest, readItemPage } from "./order-pages.ts";
 import { UntakenPages } from "./untaken-pages.ts";
@@ -75,9 +75,9 @@ export class LocalOrder {
 
   /** Returns a page in a turn of the follower. Those that wait for the same page share one read. */
   page(request: PageRequest): Promise<OrderPage> {
-    const { after, prefix, key, wantedFrom, holder } = request;
+    const { after, prefix, key, share, wantedFrom, holder } = request;
     if ((wantedFrom?.size ?? 0) > 0) return this.turns.run(holder, () => this.#read(request));
-    const name = JSON.stringify([after, prefix, key]);
+    const name = JSON.stringify([after, prefix, key, share?.index, share?.count]);
     const shared = this.#wanted.getOrInsert(name, {});
     return this.turns.run(holder, async () => {
       // A later follower may have heard of a commit that this read does not see.
@@ -101,7 +101,7 @@ export class LocalOrder {
   }
 
   /** Counts the entries after a position in the contexts that `includes` accepts. */
-  async lag(after: number, prefix: string, includes: (contextId: string) => boolean): Promise<Lag> {
+  async lag(after: number, prefix: string, includes: (contextId: string) => boolean): Promise<EntryCount> {
     let entries = 0;
     let oldestAtNs: bigint | undefined;
     for (let position = after, pages = 1; ; pages += 1) {

@@ -7,6 +7,7 @@
 import { quote } from "../../../core/errors.ts";
 import { hex } from "../../../core/hex.ts";
 import { refused } from "../../../core/reasons.ts";
+import { sameBytes } from "../../../core/same-bytes.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 
 /** A position in one commit order. */
@@ -27,6 +28,8 @@ export interface NodeMark extends OrderMark {
   readonly nodeId: string;
   /** No entry up to `position` has a later time, in milliseconds of the Unix epoch. 0 if the times were not read. */
   readonly newestMs: number;
+  /** The follower also has those entries up to the position `through` that are older than `beforeMs`. */
+  readonly handled?: { readonly through: number; readonly beforeMs: number } | undefined;
 }
 
 const idBytes = 8;
@@ -40,6 +43,8 @@ const numberBytes = 6;
 const at = { nodeId: 0, orderId: 8, hashPrefix: 16, position: 24, newestMs: 30 };
 const markBytes = 36;
 const nodesMax = 1024;
+/** Tells the mark that stands for `handled`. It has another node id, so that version 0.7.0 takes it for that of a departed node. */
+const handledHashPrefix = new Uint8Array(hashPrefixBytes).fill(0xfe);
 export const markNumberMax: number = 2 ** (8 * numberBytes) - 1;
 
 /** Returns the last 8 bytes of a random id as hexadecimal digits. */
@@ -57,7 +62,8 @@ export class OrderCursors {
     this.#prefixHash = fnv1a(encodeUtf8(prefix));
   }
 
-  format(marks: readonly NodeMark[]): string {
+  format(given: readonly NodeMark[]): string {
+    const marks = given.some(({ handled }) => handled !== undefined) ? given.flatMap(withHandledMark) : given;
     const bytes = new Uint8Array(headerBytes + marks.length * markBytes);
     bytes[0] = format;
     writeNumber(bytes, 1, 4, this.#prefixHash);
@@ -89,8 +95,44 @@ export class OrderCursors {
         `${field} is a cursor of another prefix than ${quote(this.#prefix)}`,
         { ...facts, remedy: "use the prefix that the cursor was made for, or begin without a cursor" },
       );
-    return marks;
+    return foldHandled(marks);
   }
+}
+
+function withHandledMark(mark: NodeMark): NodeMark[] {
+  const { nodeId, orderId, handled } = mark;
+  if (handled === undefined) return [mark];
+  const range = { position: handled.through, newestMs: handled.beforeMs, hashPrefix: handledHashPrefix };
+  return [mark, { nodeId: complementOf(nodeId), orderId, ...range }];
+}
+
+function foldHandled(all: readonly NodeMark[]): NodeMark[] {
+  const { marks = [], ranges = [] } = Object.groupBy(all, ({ hashPrefix }) =>
+    sameBytes(hashPrefix, handledHashPrefix) ? "ranges" : "marks",
+  );
+  const rangeOf = new Map(ranges.map((range) => [complementOf(range.nodeId), range]));
+  return marks.map((mark) => {
+    const range = rangeOf.get(mark.nodeId);
+    return range?.orderId !== mark.orderId
+      ? mark
+      : { ...mark, handled: { through: range.position, beforeMs: range.newestMs } };
+  });
+}
+
+function complementOf(id: string): string {
+  return hex(Uint8Array.fromHex(id).map((byte) => ~byte));
+}
+
+/** Returns the marks up to which all of these followers have come. An order that one of them has not begun gets none. */
+export function earliestMarks([first = [], ...others]: readonly (readonly NodeMark[])[]): NodeMark[] {
+  return first.flatMap((mark) => {
+    const isOfOrder = ({ nodeId, orderId }: NodeMark): boolean =>
+      nodeId === mark.nodeId && orderId === mark.orderId;
+    const alike = others.flatMap((marks) => marks.filter(isOfOrder));
+    if (alike.length < others.length) return [];
+    const earliest = alike.reduce((least, other) => (other.position < least.position ? other : least), mark);
+    return { ...earliest, handled: undefined };
+  });
 }
 
 /** Returns no bytes for a text that is too long, or no base64url. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ContextShare } from "../../../core/context-share.ts";
 import { isTombstone, tombstoneKey } from "../../../core/erasure.ts";
 import type { LedgerError } from "../../../core/errors.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
@@ -18,6 +19,8 @@ import {
   type StoredEntry,
 } from "../store-port.ts";
 import type { EntryRange } from "./follow-port.ts";
+import { isInShare } from "./followed-contexts.ts";
+import { readSmallChanges, type SmallChangeParts } from "./small-changes.ts";
 import type { PageSize } from "./untaken-pages.ts";
 
 export interface PageRequest {
@@ -26,6 +29,7 @@ export interface PageRequest {
   readonly prefix: string;
   /** Empty means all. Tombstones come with any key. */
   readonly key: string;
+  readonly share?: ContextShare | undefined;
   readonly wantedFrom?: ReadonlyMap<string, number> | undefined;
   /** The caller whose turn it takes. */
   readonly holder?: Holder | undefined;
@@ -52,9 +56,9 @@ export interface ItemPage {
   readonly end: number;
 }
 
-export interface PageParts {
-  readonly store: Pick<Store, "changes" | "head">;
-  readonly contexts: Pick<ContextTable, "cached" | "refresh" | "hasOtherWriters" | "sharing">;
+export interface PageParts extends SmallChangeParts {
+  readonly store: SmallChangeParts["store"] & Pick<Store, "changes" | "head">;
+  readonly contexts: SmallChangeParts["contexts"] & Pick<ContextTable, "refresh" | "sharing">;
   readonly reader: Pick<Reader, "page">;
 }
 
@@ -75,6 +79,12 @@ export async function readItemPage(
     limit: Math.min(changesPerPage, size.items),
   });
   const wanted = changes.flatMap((change) => wantedPart(change, request) ?? []);
+  const small = await readSmallChanges(parts, wanted, key, size);
+  const last = small.at(-1)?.change;
+  if (last !== undefined) {
+    const items = small.flatMap(({ change, entries }) => itemsOf(change, entries));
+    return { items, searched: last === wanted.at(-1) ? searched : last.position, end };
+  }
   const width = parts.contexts.hasOtherWriters ? remoteReadsMax : 1;
   const items: OrderItem[] = [];
   let bytes = 0;
@@ -95,6 +105,7 @@ export async function readItemPage(
 /** Returns the part of a change that follows the request's position. */
 function wantedPart(change: OrderedChange, request: PageRequest): OrderedChange | undefined {
   const { position, contextId, through } = change;
+  if (!isInShare(request.share, contextId)) return undefined;
   if (through < change.after) return change;
   const unwanted = (request.wantedFrom?.get(contextId) ?? 1) - 1;
   const after = Math.max(change.after, through - (position - request.after), unwanted);
@@ -139,9 +150,7 @@ async function readChange(
     if (visible === after) return allVisible([]);
     const range = { after, through: visible, entriesMax: size.items, bytesMax: size.bytes };
     const { entries, last } = await readEntries(parts.reader, state, range, key);
-    const items = entries.map((entry): OrderItem => {
-      return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
-    });
+    const items = itemsOf(change, entries);
     return last === visible ? allVisible(items) : upTo(last, items);
   } catch (cause) {
     if (isHistoryReplaced(cause)) return upTo(after, []);
@@ -164,6 +173,15 @@ async function readChange(
     } as const;
     return upTo(lost.through, [item]);
   }
+}
+
+function itemsOf(
+  { position, contextId, through }: OrderedChange,
+  entries: readonly StoredEntry[],
+): OrderItem[] {
+  return entries.map((entry) => {
+    return { kind: "entry", position: position - (through - entry.sequence), contextId, entry };
+  });
 }
 
 /** Returns the first entries of a range that have the key or are erased, and the sequence up to which those are all. */

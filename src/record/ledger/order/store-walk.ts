@@ -19,9 +19,11 @@ import type {
   OrderWalk,
   WalkStep,
 } from "./follow-port.ts";
+import { isFollowed } from "./followed-contexts.ts";
 import type { LocalOrder, OrderStart } from "./local-order.ts";
 import { hashPrefixBytes, type NodeMark, noHashPrefix, OrderCursors } from "./order-cursor.ts";
 import type { OrderItem } from "./order-pages.ts";
+import { walkLag, walkRequest } from "./walk-lag.ts";
 
 /** The order is read again after so long without news: hints of other writers may be lost. */
 const pollMs = 1000;
@@ -84,8 +86,8 @@ export class StoreWalk implements OrderWalk {
       this.#replacedCursor = undefined;
       return { events: [{ news: orderReplaced, cursor: this.cursor }], restMs: 0 };
     }
-    const { key, wantedFrom, holder } = this.#request;
-    const request = { after: this.#mark.position, prefix: this.#prefix, key, wantedFrom, holder };
+    const { key, share, wantedFrom, holder } = this.#request;
+    const request = { after: this.#mark.position, prefix: this.#prefix, key, share, wantedFrom, holder };
     const page = await this.#order.page(request).catch(failAtDamage);
     if (page.end < this.#mark.position) throw historyInDoubt();
     const events: FollowEvent[] = [];
@@ -119,10 +121,17 @@ function failAtDamage(cause: unknown): never {
 }
 
 /** Returns the lag of a cursor in the order of one store. Rejects with LedgerError. */
-export async function storeLag(order: LocalOrder, { prefix, cursor, readable }: LagRequest): Promise<Lag> {
+export async function storeLag(order: LocalOrder, asked: LagRequest): Promise<Lag> {
+  const request = walkRequest(asked);
+  const { prefix, key, after, readable } = request;
+  const walk = async (enough?: number): Promise<Lag> =>
+    await walkLag(await StoreWalk.begin(order, request), request, order.parts.clock, enough);
   try {
-    const { mark } = await startAt(order, prefix, cursor, "cursor");
-    return await order.lag(mark.position, readable?.prefix ?? prefix, (id) => readable?.includes(id) ?? true);
+    if (key !== "") return await walk();
+    // Without a key, entries are counted without being read.
+    const { mark, isReplaced } = await startAt(order, prefix, after, "cursor");
+    const count = await order.lag(mark.position, readable?.prefix ?? prefix, (id) => isFollowed(request, id));
+    return { ...count, isReplaced, first: count.entries === 0 ? undefined : (await walk(1)).first };
   } catch (error) {
     throw fromStoreError(error);
   }

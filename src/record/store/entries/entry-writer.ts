@@ -137,6 +137,7 @@ export class EntryWriter {
   /** Replaces what is left of an entry. If that can be found by an id it stays so, unless it becomes a tombstone or was one. */
   repair(row: NewRow): void {
     if (this.#repairRow(row)) return;
+    this.#heap.healWith(row);
     let isFound = false;
     const change: Change = (old) => {
       isFound = true;

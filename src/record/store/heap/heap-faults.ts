@@ -88,7 +88,7 @@ function* pointerFaults(db: Database, heap: HeapView): Generator<string> {
     }
     if (state === "corrected") yield `a bit is flipped in the frame of ${entries}; they can still be read`;
     digest.clear();
-    addRow(digest, row, seed);
+    addRow(digest, row, seed, heap.wires);
     const derived = digest.records.subarray(field.pointers, field.pointers + pointerBytes * count);
     const stored = unlessDamaged(() => storedPointers(heap, log, last - count, last));
     if (stored !== undefined && !sameBytes(stored, derived))

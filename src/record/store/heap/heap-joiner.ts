@@ -38,7 +38,7 @@ export class HeapJoiner {
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
-  /** Damaged blocks stay as they are, and so does one that begins in the stretch before. Throws PointerDamage. */
+  /** Damaged and shared blocks stay as they are, and so does one that begins in the stretch before. Throws PointerDamage. */
   join(log: number, number: number): void {
     const pointers = this.#heap.pointers.stretch(log, number);
     if (pointers === undefined) return;

@@ -17,7 +17,8 @@ import { blockBytesMax } from "../entries/packed-blocks.ts";
 import { type BlockRow, toBlock } from "../entries/stored-block.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { contentSize, heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
+import { contentSize, heapColumns, type HeapRow } from "./heap-rows.ts";
+import { isShared, type WiresReader } from "./heap-wires.ts";
 import type { LogPointers, LogState, SpanRange } from "./log-pointers.ts";
 import type { PackedEntry, PackedRange } from "./packed-entries.ts";
 import { idHashAt, keyHash, keyHashAt, pointerBytes, type PointerSpan, positionAt } from "./pointers.ts";
@@ -31,9 +32,11 @@ type BlockAt = (position: number, sequence: number) => Block;
 export class HeapReader {
   readonly #pointers: LogPointers;
   readonly #tailIds: TailIds;
+  readonly #wires: WiresReader;
   readonly #sql: Statements<typeof texts>;
 
-  constructor(db: Database, tail: Tail, pointers: LogPointers) {
+  constructor(db: Database, tail: Tail, pointers: LogPointers, wires: WiresReader) {
+    this.#wires = wires;
     this.#pointers = pointers;
     this.#tailIds = new TailIds(tail);
     this.#sql = prepareAll(db, texts, "numbers");
@@ -48,7 +51,6 @@ export class HeapReader {
       key === undefined
         ? this.#sql[lengthsOnly ? "lengths" : "entries"]
         : this.#sql[lengthsOnly ? "blockLengths" : "block"];
-    const wiresOf = range.forErasure === true ? plainOrZeroWires : plainWires;
     let bytesLeft = lengthsOnly ? Infinity : range.bytesMax;
     for (const [position, sequence] of this.blocks(state, range, key)) {
       const row = rowAt(statement, position, log, sequence);
@@ -56,7 +58,7 @@ export class HeapReader {
       const entries =
         (range.leavesPacked === true ? packedEntry(row) : undefined) ??
         entriesOf(
-          lengthsOnly ? withBlanks(row) : plainRow(row, wiresOf),
+          lengthsOnly ? withBlanks(row) : this.#plainRow(row, position, range.forErasure),
           range,
           key,
           entriesMax - page.length,
@@ -94,7 +96,7 @@ export class HeapReader {
     let kept: { readonly position: number; readonly row: BlockRow } | undefined;
     const blockAt: BlockAt = (position, sequence) => {
       if (kept?.position !== position || !hasSequence(kept.row, sequence))
-        kept = { position, row: plainRow(rowAt(this.#sql.block, position, state.log, sequence)) };
+        kept = { position, row: this.#plainBlock(position, state.log, sequence) };
       return toBlock(state.log, kept.row);
     };
     return (id) => this.#find(state, id, blockAt);
@@ -119,7 +121,7 @@ export class HeapReader {
     // Reading the entries reports damaged pointers and blocks.
     unlessDamaged(() => {
       for (const [position, sequence] of this.blocks(state, whole)) {
-        const row = unlessDamaged(() => plainRow(rowAt(this.#sql.block, position, log, sequence)));
+        const row = unlessDamaged(() => this.#plainBlock(position, log, sequence));
         const cursor = row && unlessDamaged(() => FrameCursor.checked(toBlock(log, row)));
         while (state !== undefined && row !== undefined && cursor?.next()) {
           const id = cursor.id();
@@ -135,7 +137,7 @@ export class HeapReader {
   /** Returns the findable id of an entry of a log that no head names. */
   stagedId(log: number, sequence: number): Uint8Array {
     for (const [position] of this.blocks(undefined, { log, after: sequence - 1, through: sequence })) {
-      const row = plainRow(rowAt(this.#sql.block, position, log, sequence));
+      const row = this.#plainBlock(position, log, sequence);
       const cursor = FrameCursor.checked(toBlock(log, row));
       while (cursor.next() && cursor.sequence < sequence);
       const id = cursor.id();
@@ -172,6 +174,17 @@ export class HeapReader {
         yield [position, first + index];
       }
     }
+  }
+
+  #plainBlock(position: number, log: number, sequence: number): BlockRow {
+    return this.#plainRow(rowAt(this.#sql.block, position, log, sequence), position);
+  }
+
+  #plainRow(row: HeapRow, position: number, forErasure = false): BlockRow {
+    if (row.plainBytes === null) return row;
+    const { last, count, key, frame, hashes } = row;
+    const wires = forErasure ? this.#wires.plainOrZeros(row, position) : this.#wires.plain(row, position);
+    return { last, count, key, frame, hashes, wires };
   }
 
   #isListed(state: LogState, sequence: number, id: Uint8Array): boolean {
@@ -213,19 +226,15 @@ function rowAt(statement: Statement, position: number, log: number, sequence: nu
 }
 
 /** Returns the entry of a compressed block that has only one and needs no frame. */
-function packedEntry({ last, frame, hashes, wires, plainBytes }: HeapRow): [PackedEntry] | undefined {
+function packedEntry(row: HeapRow): [PackedEntry] | undefined {
+  const { last, frame, hashes, wires, plainBytes } = row;
+  if (isShared(row)) return undefined;
   if (frame !== null || !(wires instanceof Uint8Array) || plainBytes !== contentSize(wires)) return undefined;
   return [{ sequence: last, contentHash: hashes, wire: blank(plainBytes), packed: wires }];
 }
 
 function isLong({ count, plainBytes, wires }: HeapRow): boolean {
   return count > 1 && (plainBytes ?? wires.length) > blockBytesMax;
-}
-
-function plainRow(row: HeapRow, wiresOf = plainWires): BlockRow {
-  if (row.plainBytes === null) return row;
-  const { last, count, key, frame, hashes } = row;
-  return { last, count, key, frame, hashes, wires: wiresOf(row) };
 }
 
 const select = (columns: string): string => `SELECT ${columns} FROM heap WHERE position = ?`;

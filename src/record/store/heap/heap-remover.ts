@@ -1,16 +1,21 @@
 /**
- * Takes blocks out of `heap`, with their pointers. Erasure, repair and truncation write the entries that remain to `block`.
+ * Takes blocks out of `heap`, with their pointers and their references to shared values. Erasure, repair and truncation write the entries
+ * that remain to `block`.
  *
  * @module
  */
 
 import type { Database } from "bun:sqlite";
+import type { NewRow } from "../../ledger/store-port.ts";
 import { type Block, blockEntriesMax, stretchEntries } from "../entries/frame.ts";
 import { toBlock } from "../entries/stored-block.ts";
 import { unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { heapColumns, type HeapRow, plainOrZeroWires, plainWires } from "./heap-rows.ts";
+import { sharingKeys } from "../values/sharing-rule.ts";
+import type { ValueWriter } from "../values/value-writer.ts";
+import { heapColumns, type HeapRow } from "./heap-rows.ts";
 import type { HeapView } from "./heap-view.ts";
+import { isSharedSql, mayHavePartsSql, parentOf } from "./heap-wires.ts";
 import type { LogMerger } from "./log-merger.ts";
 import type { SpanRange } from "./log-pointers.ts";
 import { hashesOf, pointerBytes, type Run, runsOf, stretchNumber } from "./pointers.ts";
@@ -35,9 +40,17 @@ export class HeapRemover {
   readonly #heap: HeapView;
   readonly #merger: LogMerger;
   readonly #stretches: StretchWriter;
+  readonly #values: ValueWriter;
   readonly #sql: Statements<typeof texts>;
 
-  constructor(db: Database, heap: HeapView, merger: LogMerger, stretches: StretchWriter) {
+  constructor(
+    db: Database,
+    heap: HeapView,
+    merger: LogMerger,
+    stretches: StretchWriter,
+    values: ValueWriter,
+  ) {
+    this.#values = values;
     this.removedThrough = heap.tail.end;
     this.#heap = heap;
     this.#merger = merger;
@@ -52,6 +65,11 @@ export class HeapRemover {
     this.#merger.settle(range.log);
     this.#removeSettled(range, take);
     this.#merger.reopen(range.log);
+  }
+
+  /** Heals the shared values of an entry that is repaired, before its block is read. */
+  healWith({ key, wire }: NewRow): void {
+    if (sharingKeys.includes(key)) this.#values.heal(wire);
   }
 
   /** Returns first sequence, last sequence and bytes of the newest blocks that end after `after`, of a log that no head names. */
@@ -80,6 +98,8 @@ export class HeapRemover {
       const last = first + idHashes.length - 1;
       if (last <= after || first > through) continue;
       if (!take({ first, last, idHashes, read: (forErasure) => this.#read(log, run, forErasure) })) continue;
+      // The removal of other blocks must not depend on the pages of shared values.
+      if (this.#sql.sharesNothing.get(position) === null) this.#values.remove(parentOf(position));
       this.#sql.deleteBlock.run(position);
       for (let sequence = first; sequence <= last; sequence += 1) {
         const number = stretchNumber(sequence);
@@ -105,7 +125,7 @@ export class HeapRemover {
     const row = this.#sql.block.get(position) as HeapRow | null;
     const isExpected = row?.log === log && row.last === last && row.count === count;
     const wires = isExpected
-      ? unlessDamaged(() => (forErasure ? plainOrZeroWires : plainWires)(row))
+      ? unlessDamaged(() => this.#heap.wires[forErasure ? "plainOrZeros" : "plain"](row, position))
       : undefined;
     const key = row?.key instanceof Uint8Array ? row.key : null;
     if (!isExpected || wires === undefined)
@@ -123,7 +143,8 @@ export class HeapRemover {
 
 const texts = {
   block: `SELECT ${heapColumns} FROM heap WHERE position = ?`,
-  size: "SELECT count, length(wires) FROM heap WHERE position = ?",
+  size: `SELECT count, iif(${isSharedSql}, plain_bytes, length(wires)) FROM heap WHERE position = ?`,
+  sharesNothing: `SELECT 1 FROM heap WHERE position = ? AND ${mayHavePartsSql} IS NOT TRUE`,
   deleteBlock: "DELETE FROM heap WHERE position = ?",
   noteBlocks: "UPDATE head SET has_blocks = 1 WHERE log = ?",
 };

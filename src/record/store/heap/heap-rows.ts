@@ -5,14 +5,14 @@
  */
 
 import type { Database } from "bun:sqlite";
-import { limits } from "../../../core/limits.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { damagedBlock } from "../entries/frame.ts";
 import type { BlockRow } from "../entries/stored-block.ts";
-import { queryOnce, unlessDamaged } from "../sqlite-failure.ts";
+import { queryOnce } from "../sqlite-failure.ts";
 
 export interface HeapRow extends BlockRow {
   readonly log: number;
-  /** Null if `wires` is not compressed. */
+  /** Null if `wires` has the wires as they are. */
   readonly plainBytes: number | null;
 }
 
@@ -38,33 +38,34 @@ export class Compressor {
     if (wires.length < compressedBytesMin) return undefined;
     this.#misses += 1;
     if (this.#misses > missesMax && this.#misses % missesMax !== 0) return undefined;
-    const compressed = Bun.zstdCompressSync(wires, { level: 1 });
-    if (compressed.length > wires.length * (1 - savingMin)) return undefined;
+    const frame = compressed(wires);
+    if (frame.length > wires.length * (1 - savingMin)) return undefined;
     this.#misses = 0;
-    return compressed;
+    return frame;
   }
 }
 
-/** Throws DamageError. */
+/** For a block that shares no values. Throws DamageError. */
 export function plainWires({ last, count, plainBytes, wires }: HeapRow): Uint8Array {
   if (plainBytes === null) return wires;
-  // The size in the frame decides how much memory is taken.
-  if (!(wires instanceof Uint8Array) || contentSize(wires) !== plainBytes) throw damagedBlock(last, count);
-  let plain: Uint8Array;
-  try {
-    plain = Bun.zstdDecompressSync(wires);
-  } catch {
-    throw damagedBlock(last, count);
-  }
-  if (plain.length !== plainBytes) throw damagedBlock(last, count);
-  // Not a Buffer, whose `slice` makes no copy.
-  return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
+  const plain = decompressed(wires, plainBytes);
+  if (plain?.length !== plainBytes) throw damagedBlock(last, count);
+  return plain;
 }
 
-/** As `plainWires`, but zeros stand in for wires that cannot be decompressed, so that their entries can be erased. */
-export function plainOrZeroWires(row: HeapRow): Uint8Array {
-  const length = Math.max(0, Math.min(row.plainBytes ?? 0, limits.entryWireBytesMax));
-  return unlessDamaged(() => plainWires(row)) ?? new Uint8Array(length);
+export function compressed(bytes: Uint8Array): Uint8Array {
+  return Bun.zstdCompressSync(bytes, { level: 1 });
+}
+
+/** Returns undefined unless `frame` is a sound zstd frame of at most `bytesMax`. */
+export function decompressed(frame: unknown, bytesMax: number): Uint8Array | undefined {
+  // The size in the frame decides how much memory is taken.
+  if (!(frame instanceof Uint8Array) || contentSize(frame) > bytesMax) return undefined;
+  const plain = unlessThrown(() => Bun.zstdDecompressSync(frame));
+  // Not a Buffer, whose `slice` makes no copy.
+  return plain?.length === contentSize(frame)
+    ? new Uint8Array(plain.buffer, plain.byteOffset, plain.length)
+    : undefined;
 }
 
 /** https://www.rfc-editor.org/rfc/rfc8878#section-3.1.1.1 */

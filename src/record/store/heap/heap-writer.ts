@@ -10,7 +10,7 @@ import { type Block, lastOf } from "../entries/frame.ts";
 import { idSeedOf } from "../entries/stored-block.ts";
 import { prepareAll, type Statements } from "../statements.ts";
 import { DigestBuilder, field, type HeadValues } from "./digest.ts";
-import { Compressor } from "./heap-rows.ts";
+import type { WiresWriter } from "./heap-wires.ts";
 import { pointerBytes } from "./pointers.ts";
 import type { Tail, TailSize } from "./tail.ts";
 
@@ -18,33 +18,37 @@ const noHead: HeadValues = { bytes: 0, lamport: 0n, appendedAtNs: 0n };
 
 /** Works within the caller's transaction, whose end must be told. Throws what SQLite throws. */
 export class HeapWriter {
+  /** Set while only compressed blocks fit on the disk. New shared values can take many times that room. */
+  isRoomShort = false;
   readonly #tail: Tail;
   readonly #seed: number;
   readonly #sql: Statements<typeof texts>;
   readonly #digest = new DigestBuilder();
   readonly #scratch = new DigestBuilder();
-  readonly #compressor = new Compressor();
+  readonly #wires: WiresWriter;
   /** Positions that the digest under way has taken. */
   #taken = 0;
   /** Set while the tail has a digest that is not committed. */
   #before: TailSize | undefined;
 
-  constructor(db: Database, tail: Tail) {
+  constructor(db: Database, tail: Tail, wires: WiresWriter) {
+    this.#wires = wires;
     this.#tail = tail;
     this.#seed = idSeedOf(db);
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
   /** Takes the blocks that one commit appends to a log, and the head after them. */
-  append(run: readonly Block[], head: HeadValues): void {
-    for (const block of run) this.#digest.addBlock(block, this.#insertBlock(block, head), head, this.#seed);
+  append(run: readonly Block[], head: HeadValues, mayShare: boolean): void {
+    for (const block of run)
+      this.#digest.addBlock(block, this.#insertBlock(block, head, mayShare), head, this.#seed);
   }
 
   /** Takes blocks that get no record in the digest, and returns their packed pointers. */
   insert(run: readonly Block[]): Uint8Array {
     const pointers = run.map((block) => {
       this.#scratch.clear();
-      this.#scratch.addBlock(block, this.#insertBlock(block, noHead), noHead, this.#seed);
+      this.#scratch.addBlock(block, this.#insertBlock(block, noHead, true), noHead, this.#seed);
       return this.#scratch.records.slice(field.pointers, field.pointers + pointerBytes * block.count);
     });
     return Bun.concatArrayBuffers(pointers, Infinity, true);
@@ -82,11 +86,11 @@ export class HeapWriter {
   }
 
   /** Returns its position. */
-  #insertBlock(block: Block, head: HeadValues): number {
+  #insertBlock(block: Block, head: HeadValues, mayShare: boolean): number {
     const { log, count, key, frame, hashes, wires } = block;
     const position = this.#nextPosition();
     const last = lastOf(block);
-    const compressed = this.#compressor.compress(wires);
+    const packed = this.#wires.pack(block, position, mayShare && !this.isRoomShort);
     seal(frame, last);
     this.#sql.insertBlock.run(
       position,
@@ -96,11 +100,11 @@ export class HeapWriter {
       head.lamport,
       head.appendedAtNs,
       head.bytes,
-      compressed === undefined ? null : wires.length,
+      packed === undefined ? null : wires.length,
       key,
       frame,
       hashes,
-      compressed ?? wires,
+      packed ?? wires,
     );
     return position;
   }

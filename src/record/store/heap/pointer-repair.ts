@@ -39,7 +39,7 @@ export function* repairPointers(
   }
   db.transaction(() => {
     const stored = heap.pointers.stateOf(log)?.stored ?? Infinity;
-    const pointers = pointersOf(db, positions, first);
+    const pointers = pointersOf(db, heap, positions, first);
     pointers.fill(0, pointerBytes * Math.max(0, stored - first + 1));
     stretches.put(log, number, pointers);
     stretches.list(log, new FinderRows(first, pointers));
@@ -48,14 +48,14 @@ export function* repairPointers(
 }
 
 /** Returns the pointers of the stretch from sequence `first` on that the blocks at these positions have. */
-function pointersOf(db: Database, positions: readonly number[], first: number): Uint8Array {
+function pointersOf(db: Database, heap: HeapView, positions: readonly number[], first: number): Uint8Array {
   using select = db.prepare(`SELECT ${recordColumns} FROM heap WHERE position = ?`).safeIntegers(false);
   const pointers = new Uint8Array(stretchBytes);
   for (const position of positions) {
     const row = select.get(position) as RecordRow | null;
     if (row === null) continue;
     const digest = new DigestBuilder();
-    addRow(digest, row, idSeedOf(db));
+    addRow(digest, row, idSeedOf(db), heap.wires);
     const offset = pointerBytes * (row.last - row.count + 1 - first);
     const own = digest.records.subarray(field.pointers, field.pointers + pointerBytes * row.count);
     pointers.set(own.subarray(Math.max(0, -offset), stretchBytes - offset), Math.max(0, offset));

@@ -11,7 +11,8 @@ import { idSeedOf, toBlock } from "../entries/stored-block.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
 import { DigestBuilder, parseDigest } from "./digest.ts";
-import { type HeapRow, plainWires } from "./heap-rows.ts";
+import type { HeapRow } from "./heap-rows.ts";
+import type { WiresReader } from "./heap-wires.ts";
 import type { Tail } from "./tail.ts";
 
 /** A row of `heap` with the columns of {@link recordColumns}. */
@@ -29,10 +30,12 @@ export const recordColumns = `position, log, last, count, bytes, CAST(lamport AS
 export class TailLoader {
   readonly #db: Database;
   readonly #tail: Tail;
+  readonly #wires: WiresReader;
   readonly #sql: Statements<typeof texts>;
   #isLoaded = false;
 
-  constructor(db: Database, tail: Tail) {
+  constructor(db: Database, tail: Tail, wires: WiresReader) {
+    this.#wires = wires;
     this.#db = db;
     this.#tail = tail;
     this.#sql = prepareAll(db, texts, "numbers");
@@ -77,7 +80,7 @@ export class TailLoader {
     let seed: number | undefined;
     let end: number | undefined;
     for (const row of this.#sql.rows.iterate(this.#tail.end, through) as Iterable<RecordRow>) {
-      addRow(builder, row, (seed ??= idSeedOf(this.#db)));
+      addRow(builder, row, (seed ??= idSeedOf(this.#db)), this.#wires);
       end = row.position;
     }
     if (end !== undefined) this.#tail.add(end, builder.records);
@@ -85,11 +88,11 @@ export class TailLoader {
 }
 
 /** Adds the record of a stored block to a digest. Throws DamageError if not even its entries can be counted. */
-export function addRow(builder: DigestBuilder, row: RecordRow, seed: number): void {
+export function addRow(builder: DigestBuilder, row: RecordRow, seed: number, reader: WiresReader): void {
   const { position, log, last, count, key, frame, hashes } = row;
   if (!(count >= 1 && count <= blockEntriesMax) || hashes?.length !== hashBytes * count)
     throw new DamageError(`the block at position ${position} is malformed`);
-  const wires = unlessDamaged(() => plainWires(row));
+  const wires = unlessDamaged(() => reader.plain(row, position));
   const block = toBlock(log, { last, count, key, frame, hashes, wires: wires ?? new Uint8Array(0) });
   const head = { bytes: row.bytes, lamport: BigInt(row.lamport), appendedAtNs: BigInt(row.appendedAtNs) };
   builder.addBlock(block, position, head, seed, checkFrame(frame, last, count) !== "damaged");

@@ -1,10 +1,12 @@
 import type { Database } from "bun:sqlite";
 import { isFull, sqliteCode } from "../sqlite-failure.ts";
+import { ValueWriter } from "../values/value-writer.ts";
 import type { Steps } from "../wipe/step-queue.ts";
 import { BlockMover, type MoveAdmission } from "./block-mover.ts";
 import { HeapPlacer } from "./heap-placer.ts";
 import { HeapRemover } from "./heap-remover.ts";
 import { HeapView } from "./heap-view.ts";
+import { WiresWriter } from "./heap-wires.ts";
 import { HeapWriter } from "./heap-writer.ts";
 import { LogMerger } from "./log-merger.ts";
 import { MergePasses } from "./merge-passes.ts";
@@ -24,6 +26,7 @@ export class WritableHeap {
   readonly remover: HeapRemover;
   readonly placer: HeapPlacer;
   readonly passes: MergePasses;
+  readonly values: ValueWriter;
   /** Set by whoever watches the room on the disk. */
   admitMove: MoveAdmission = () => true;
   readonly #db: Database;
@@ -41,8 +44,9 @@ export class WritableHeap {
     heap.catchUp();
     const stretches = (this.#stretches = new StretchWriter(db, heap.pointers));
     const merger = (this.merger = new LogMerger(db, heap, stretches));
-    this.writer = new HeapWriter(db, heap.tail);
-    this.remover = new HeapRemover(db, heap, merger, stretches);
+    const values = (this.values = new ValueWriter(db));
+    this.writer = new HeapWriter(db, heap.tail, new WiresWriter(values));
+    this.remover = new HeapRemover(db, heap, merger, stretches, values);
     const onDamage = (error: unknown): void => this.noteFailure(error);
     this.passes = new MergePasses(db, { heap, merger, stretches, tailEntries, onDamage });
     const placer = (this.placer = new HeapPlacer(db, this.writer, merger, stretches));

@@ -53,6 +53,10 @@ export class SqliteIndexes implements IndexStore {
     return this.#write({ kind: "publish", index, version, manifest: new Uint8Array(manifest) });
   }
 
+  async allowsDeltas(): Promise<boolean> {
+    return true;
+  }
+
   async segments(index: string): Promise<readonly number[]> {
     const segments: number[] = [];
     for (;;) {

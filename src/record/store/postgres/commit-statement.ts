@@ -8,17 +8,33 @@ import { assert } from "../../../core/assert.ts";
 import { encodeUtf8, utf8Length, writeUtf8 } from "../../../core/utf8.ts";
 import type { Commit, HeadChange, NewRow } from "../../ledger/store-port.ts";
 import { spansOf } from "../staged-rows.ts";
+import type { SharingRule } from "../values/sharing-rule.ts";
 import { bytesField, type Parameter, records } from "./connection.ts";
+import { SharedRows } from "./shared-rows.ts";
 
 export const commitSql = "SELECT * FROM ledger.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+const sharingSql = "SELECT * FROM ledger.commit_sharing($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)";
 
-/** Returns those after the process and the number. Throws StoreError if the rows of a log have a gap. */
-export function commitArguments(commit: Commit): Parameter[] {
+/** `values` are those after the process and the number. Throws StoreError if the rows of a log have a gap. */
+export function commitStatement(commit: Commit, rule: SharingRule): { sql: string; values: Parameter[] } {
+  const shared = new SharedRows(rule);
+  const values = commitArguments(
+    { ...commit, rows: commit.rows.map((row) => shared.take(row)) },
+    shared.pieces,
+  );
+  const sharing = shared.arguments;
+  return sharing === undefined
+    ? { sql: commitSql, values }
+    : { sql: sharingSql, values: [...values, ...sharing] };
+}
+
+/** Returns the values for {@link commitSql}. The bytes of the rows come after `before`. */
+export function commitArguments(commit: Commit, before: readonly Uint8Array[] = []): Parameter[] {
   const { rows, heads, subtrees = [], signed = [], logged = [], damage = [] } = commit;
   assert((commit.removals ?? commit.also ?? commit.unneeded) === undefined, "no cluster runs on PostgreSQL");
   return [
     `{${inLockOrder(heads).map(headChange).join(",")}}`,
-    ...packRows(rows),
+    ...packRows(before, rows),
     records(stagedSpans(commit), (fields) => fields),
     records(subtrees, ({ log, level, index, root }) => [log, level, index, root]),
     records(inLockOrder(signed), ({ contextId, generation, size, root, isContradiction = false }) => [
@@ -41,12 +57,19 @@ function headChange({ contextId, from, to }: HeadChange): string {
 }
 
 /** All bytes go in one value, which is sent as it is; in an array they would be sent as text. */
-function packRows(rows: readonly NewRow[]): [places: string, bytes: Uint8Array] {
-  let length = 0;
+function packRows(
+  before: readonly Uint8Array[],
+  rows: readonly NewRow[],
+): [places: string, bytes: Uint8Array] {
+  let length = before.reduce((sum, piece) => sum + piece.length, 0);
   for (const { key, contentHash, wire, findableId = "" } of rows)
     length += utf8Length(key) + contentHash.length + wire.length + utf8Length(findableId);
   const bytes = Buffer.allocUnsafe(length);
   let at = 0;
+  for (const piece of before) {
+    bytes.set(piece, at);
+    at += piece.length;
+  }
   let places = "";
   for (const { log, sequence, key, contentHash, wire, findableId } of rows) {
     const first = at + 1;

@@ -22,7 +22,7 @@ const unhideSql = "UPDATE ledger.erased SET hidden_at = 0 WHERE log = $1 AND hid
 export const remnants: readonly { readonly place: string; readonly remedy: string }[] = [
   {
     place:
-      "the files of PostgreSQL's table ledger.entry, of the search index in ledger.index_row, and of the catalog in ledger.catalog_row",
+      "the files of PostgreSQL's table ledger.entry, of the values that entries share, of the search index in ledger.index_row, and of the catalog in ledger.catalog_row",
     remedy: "run `converge-ledger compact`",
   },
   {
@@ -94,7 +94,7 @@ export async function wipe(database: Database): Promise<void> {
 const fileSql =
   "SELECT pg_total_relation_size($1::text::regclass), pg_relation_filenode($1::text::regclass)::text";
 
-const compactedTables = ["entry", "index_row", "catalog_row", "catalog_mark"];
+const compactedTables = ["entry", "shared_value", "shared_part", "index_row", "catalog_row", "catalog_mark"];
 
 /** Rewrites the tables of entries, of indexes and of the catalog. All servers wait for that. */
 export async function compact(database: Database): Promise<Compacted> {

@@ -22,6 +22,8 @@ const dropSql = `SELECT ledger.drop_index_rows($1, $2, $3)
 const laterVersionsMax = 1_000_000;
 const stateSql = `SELECT version, manifest, ${inheritanceColumns} FROM ledger.index_state WHERE name = $1`;
 const rowsSql = "SELECT * FROM ledger.index_rows($1, $2, $3)";
+/** The first shared value lists this step, which keeps older servers out. */
+const allowsDeltasSql = "SELECT EXISTS (SELECT FROM ledger.migration WHERE step = 19)";
 
 /** Its statements wait for no disk and no standby. */
 export function postgresIndexes(query: Query): IndexStore {
@@ -70,5 +72,6 @@ export function postgresIndexes(query: Query): IndexStore {
       }
       return found;
     },
+    allowsDeltas: () => ask(allowsDeltasSql),
   };
 }

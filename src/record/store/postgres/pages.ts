@@ -18,12 +18,13 @@ const pagesMax = 128;
 export const sharedBytesMax: number = 2 * 1024 * 1024;
 const most = Number.MAX_SAFE_INTEGER;
 
+const wholeWire = "ledger.whole_wire(p.log, p.sequence, p.wire, p.shared_bytes)";
 const sharedSql = `
   SELECT a.n::int, p.sequence, p.content_hash,
-    CASE WHEN sum(length(p.wire)) OVER (ROWS UNBOUNDED PRECEDING) <= ${sharedBytesMax} THEN p.wire END
+    CASE WHEN sum(p.bytes) OVER (ROWS UNBOUNDED PRECEDING) <= ${sharedBytesMax} THEN ${wholeWire} END
   FROM unnest($1::bigint[], $2::boolean[], $3::bytea[], $4::bigint[], $5::bigint[], $6::boolean[], $7::bigint[], $8::bigint[])
     WITH ORDINALITY a (log, has_key, key, after, through, newest_first, rows, bytes, n),
-    LATERAL ledger.page(a.log, CASE WHEN a.has_key THEN a.key END, a.after, a.through, a.newest_first, a.rows, a.bytes) p`;
+    LATERAL ledger.stored_page(a.log, CASE WHEN a.has_key THEN a.key END, a.after, a.through, a.newest_first, a.rows, a.bytes) p`;
 
 /**
  * Asks once for all who want the same page at the same time, as the watchers of a context do. `erasures` returns a number that grows
@@ -89,7 +90,7 @@ async function readShared(
 async function readAlone(query: Query, range: ReadRange): Promise<StoredEntry[]> {
   const { log, key, after, through, newestFirst = false, lengthsOnly = false } = range;
   const rows = await query<EntryRow>(
-    `SELECT ${lengthsOnly ? "sequence, length(wire)" : "*"} FROM ledger.page($1, $2, $3, $4, $5, $6, $7)`,
+    `SELECT sequence, ${lengthsOnly ? "bytes" : `content_hash, ${wholeWire}`} FROM ledger.stored_page($1, $2, $3, $4, $5, $6, $7) p`,
     ...[log, key === undefined ? null : encodeUtf8(key), after, through, newestFirst],
     ...[rowsMaxOf(range), lengthsOnly ? most : bytesMaxOf(range)],
   );

@@ -24,10 +24,11 @@ import {
 import { singleFlight } from "../../../system/tasks/serial.ts";
 import type { Share } from "../../../system/tasks/share.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
+import { SharingRule } from "../values/sharing-rule.ts";
 import { batched } from "./batched.ts";
 import { postgresCatalog } from "./catalog.ts";
 import { PostgresOrder } from "./commit-order.ts";
-import { commitArguments, commitSql } from "./commit-statement.ts";
+import { commitStatement } from "./commit-statement.ts";
 import type { Query } from "./connection.ts";
 import { postgresConsumers } from "./consumers.ts";
 import { Database, type Deadlines } from "./database.ts";
@@ -101,6 +102,7 @@ export class Postgres implements OtherWriters {
   readonly databaseName: string;
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;
   readonly #shares = new Shares(this.processId, { monotonicMs: () => performance.now() });
+  readonly #sharingRule = new SharingRule();
   readonly #presence: Presence;
   readonly #hints: Hints;
   /** Logs that this process could not discard. */
@@ -350,10 +352,12 @@ export class Postgres implements OtherWriters {
 
   async #commit(database: Database, commit: Commit): Promise<CommitOutcome> {
     const number = ++this.#commits;
-    const values = [this.processId, number, ...commitArguments(commit)];
+    const { sql, values } = commitStatement(commit, this.#sharingRule);
     const startMs = performance.now();
     const [logs, isFlushed, hasListeners] = theRow(
-      await this.#countingCopies(database.commit<[bigint[], boolean, boolean]>(commitSql, ...values)),
+      await this.#countingCopies(
+        database.commit<[bigint[], boolean, boolean]>(sql, this.processId, number, ...values),
+      ),
     );
     const syncMicros = Math.round(1000 * (performance.now() - startMs));
     if (isFlushed) this.#presence.acknowledged = number;

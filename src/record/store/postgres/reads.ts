@@ -13,6 +13,7 @@ import { toErased, toPending } from "../sqlite-reader.ts";
 import { batched, batchedCalls, byNumber } from "./batched.ts";
 import { array, type Query, records } from "./connection.ts";
 import { type EntryRow, plain, postgresPages, toEntry } from "./pages.ts";
+import { postgresValueFaults } from "./value-faults.ts";
 
 export type PostgresReads = Omit<
   Store & WholeStore,
@@ -125,6 +126,7 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       return Number((await query("SELECT latest FROM ledger.inherited_access"))[0]?.[0] ?? 0);
     },
     erased: async (logs) => new Map(logs.length === 0 ? [] : await erased(logs)),
+    faults: () => postgresValueFaults(query),
     async misplacedIds(log) {
       const found: number[] = [];
       for (let after = 0; found.length < misplacedMax; after += idsLookedAtMax) {

@@ -23,6 +23,7 @@ import compression from "./migrations/0015-compression.sql" with { type: "text" 
 import tombstones from "./migrations/0016-tombstones.sql" with { type: "text" };
 import advancedOrder from "./migrations/0017-advanced-order.sql" with { type: "text" };
 import shares from "./migrations/0018-shares.sql" with { type: "text" };
+import sharedValues from "./migrations/0019-shared-values.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -43,6 +44,7 @@ export const steps: readonly string[] = [
   tombstones,
   advancedOrder,
   shares,
+  sharedValues,
 ];
 
 /** "CLgr". */

@@ -8,10 +8,11 @@
 import type { Database } from "bun:sqlite";
 import type { CatalogWrite } from "../catalog-store.ts";
 import { limits } from "../../../core/limits.ts";
-import { type ErasureStep, NoRoomError, type StoreError } from "../../ledger/store-port.ts";
+import { type ErasureStep, NoRoomError, StoreError } from "../../ledger/store-port.ts";
 import type { Block } from "../entries/frame.ts";
 import { blockBytesMax } from "../entries/packed-blocks.ts";
 import type { MoveUrgency } from "../heap/block-mover.ts";
+import { isSharedSql } from "../heap/heap-wires.ts";
 import type { WritableHeap } from "../heap/writable-heap.ts";
 import type { IndexWrite } from "../indexes/index-writer.ts";
 import type { PackedCommit } from "../packed-commit.ts";
@@ -50,11 +51,19 @@ const resumingBytesMax = 256 * 1024;
 /** The reads of the server are short, and without room the write would fail. */
 const readerWaitMs = 250;
 
-/** Agrees with `largestBlock` of `commitSize`. */
+/** Agrees with `largestBlock` of `commitSize`. A shared block may be the last that has its values. */
 const largestBlockSql = `SELECT max(bytes) FROM (
   SELECT iif(count > 1 AND coalesce(plain_bytes, length(wires)) > ${blockBytesMax},
-    2 * coalesce(plain_bytes, length(wires)), length(wires)) AS bytes FROM heap
+    2 * coalesce(plain_bytes, length(wires)), iif(${isSharedSql}, plain_bytes, length(wires))) AS bytes FROM heap
   UNION ALL SELECT length(wires) FROM block UNION ALL SELECT length(wire) FROM entry)`;
+
+/** Each call is one transaction. */
+export interface ErasingWriter {
+  /** With `releasesValues`, the shared values of the erased entries are left to `deleteReleasedValues`. */
+  erase(steps: readonly ErasureStep[], releasesValues?: boolean): void;
+  /** Writes about `bytesMax` at most. Returns true while more are left. */
+  deleteReleasedValues(log: number, bytesMax: number): boolean;
+}
 
 /** Call its methods between transactions. They throw NoRoomError, and what SQLite and the system throw. */
 export class DiskRoom {
@@ -89,6 +98,7 @@ export class DiskRoom {
     else if (commit.blocks.length === 0) this.#stagedBytes = 0;
     // It is written twice, to the write-ahead log and to the file.
     this.#allowance -= 2 * bytes + commit.heads.length * mergeBytes.log + transactionBytesMin;
+    this.#heap.writer.isRoomShort = false;
     const usesReserve = (this.#allowance < 0 || this.#hold.isHeld) && this.#admitMeasured(commit, bytes);
     this.#noteBlock(largestBlock);
     return usesReserve;
@@ -102,7 +112,7 @@ export class DiskRoom {
     if (purpose === "new" || purpose === "patched") requireRoomForEntries("add to the index", space, bytes);
     if ((purpose === "rewritten" && growable(space) < 2 * bytes) || !this.#fits(space, bytes)) {
       if (purpose === "rewritten") this.#hold.begin();
-      throw new NoRoomError("write the index", shortageText(space, bytes));
+      throw noRoom("write the index", shortageText(space, bytes));
     }
   }
 
@@ -110,22 +120,23 @@ export class DiskRoom {
     const bytes = catalogWriteBytes(write);
     const space = this.#measure();
     if (write.isErasure !== true) requireRoomForEntries("add to the catalog", space, bytes);
-    if (!this.#fits(space, bytes)) throw new NoRoomError("write the catalog", shortageText(space, bytes));
+    if (!this.#fits(space, bytes)) throw noRoom("write the catalog", shortageText(space, bytes));
   }
 
-  /** Calls `write` with all steps, or with one piece after the other if the write-ahead log has no room for them all. */
-  erase(steps: readonly ErasureStep[], write: (piece: readonly ErasureStep[]) => void): void {
+  /** Writes all steps at once, or one piece after the other if the write-ahead log has no room for them all. */
+  erase(steps: readonly ErasureStep[], writer: ErasingWriter): void {
     const { outside, forLog } = this.#measure();
-    if (outside >= limits.queuedBytesMax) write(steps);
+    const bytes = Math.min(outside, forLog) / 2;
+    // What a stop or a failure has left. No record is done before the values of its entries are gone.
+    this.#deleteReleased(steps, writer, bytes);
+    if (outside >= limits.queuedBytesMax) writer.erase(steps);
     else {
-      const bytes = Math.min(outside, forLog) / 2;
       const pieces = erasurePieces(steps, bytes, (step) => longBlocksOf(this.#db, this.#heap.view, step));
       for (const piece of pieces) {
-        // One entry or long block may be larger than a piece should be.
-        if (measureSpace(this.#db).unclaimed < 4 * bytes + limits.entryWireBytesMax) this.#emptyLog();
-        else this.#wal.checkpoint();
+        this.#makeRoomInLog(bytes);
         if (piece.growth > 0) this.#admitTombstones(piece.growth);
-        write(piece.steps);
+        writer.erase(piece.steps, piece.releasesValues);
+        if (piece.releasesValues) this.#deleteReleased(piece.steps, writer, bytes);
       }
     }
     // The largest block may be gone, and with it the reason for a larger reserve.
@@ -146,10 +157,29 @@ export class DiskRoom {
     if (error.failure !== "full" || error instanceof NoRoomError) return error;
     try {
       const shortage = this.look();
-      return shortage === undefined ? error : new NoRoomError(action, shortage);
+      return shortage === undefined ? error : noRoom(action, shortage);
     } catch {
       return error;
     }
+  }
+
+  /** A failure counts only for the logs of `steps`, so that damaged values hold up no other erasure. */
+  #deleteReleased(steps: readonly ErasureStep[], writer: ErasingWriter, bytesMax: number): void {
+    for (const log of this.#heap.values.releasingLogs()) {
+      try {
+        do this.#makeRoomInLog(bytesMax);
+        while (writer.deleteReleasedValues(log, bytesMax));
+      } catch (error) {
+        const isUnknown = error instanceof StoreError && error.failure === "unknown";
+        if (isUnknown || steps.some((step) => step.log === log)) throw error;
+      }
+    }
+  }
+
+  /** One entry or long block may be larger than the `bytes` that a piece should have. */
+  #makeRoomInLog(bytes: number): void {
+    if (measureSpace(this.#db).unclaimed < 4 * bytes + limits.entryWireBytesMax) this.#emptyLog();
+    else this.#wal.checkpoint();
   }
 
   #admitMeasured(commit: PackedCommit, plainBytes: number): boolean {
@@ -160,7 +190,7 @@ export class DiskRoom {
       // What changes rows in place may still fit into the write-ahead log as it is.
       if (isAllowed && (this.#fits(space, plainBytes) || commit.blocks.length === 0))
         return spare(space) < plainBytes + appendBytesMin;
-      throw new NoRoomError("commit", shortageText(space, plainBytes));
+      throw noRoom("commit", shortageText(space, plainBytes));
     }
     if (this.#hold.isHeld) {
       if (kind === "staged") this.#stagedBytes -= plainBytes;
@@ -171,6 +201,7 @@ export class DiskRoom {
     }
     const compresses = kind === "entries" && spare(space) > 0 && spare(space) < 2 * plainBytes;
     const { bytes, largestBlock } = commitSize(commit, compresses);
+    this.#heap.writer.isRoomShort = compresses;
     if (spare(space) >= bytes && spare(space) - this.#mergeDebt(space) < bytes) space = this.#mergeTail();
     const discarded = kind === "staged" ? Math.min(this.#stagedBytes, discardedBytesMax) : 0;
     space = ableToDelete(space, largestBlock + discarded);
@@ -181,7 +212,7 @@ export class DiskRoom {
     this.#refusedBytes = Math.min(this.#refusedBytes, bytes);
     if (kind === "staged") this.#stagedBytes -= plainBytes;
     const fitting = Math.min(spare(space) - margin, space.outside - transactionBytesMin) / 2;
-    throw new NoRoomError("commit", shortageText(space, bytes), Math.max(0, fitting));
+    throw noRoom("commit", shortageText(space, bytes), Math.max(0, fitting));
   }
 
   /** A move frees about as many pages as it takes, but it joins short blocks into long ones, whose erasure needs more room. */
@@ -207,8 +238,7 @@ export class DiskRoom {
 
   #admitTombstones(bytes: number): void {
     const space = this.#measure();
-    if (!this.#mayGrow(space, bytes, "tombstones"))
-      throw new NoRoomError("erase entries", shortageText(space, bytes));
+    if (!this.#mayGrow(space, bytes, "tombstones")) throw noRoom("erase entries", shortageText(space, bytes));
   }
 
   /** The erasure of tiny entries frees nothing, so it must not take the room that other erasures need. */
@@ -267,6 +297,11 @@ export class DiskRoom {
       if (!isFull(sqliteCode(error))) throw error;
     }
   }
+}
+
+function noRoom(action: string, figures: string, fittingBytes = 0): NoRoomError {
+  const remedy = "free space on the file system of the data directory, or erase large contexts";
+  return new NoRoomError(action, remedy, fittingBytes, figures);
 }
 
 /** Throws NoRoomError if `bytes` of derived data would take the room that is kept for entries. */

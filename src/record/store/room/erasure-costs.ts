@@ -8,19 +8,25 @@ import type { Database } from "bun:sqlite";
 import type { ErasureStep, Tombstone } from "../../ledger/store-port.ts";
 import { blockBytesMax } from "../entries/packed-blocks.ts";
 import type { HeapView } from "../heap/heap-view.ts";
+import { isSharedSql } from "../heap/heap-wires.ts";
 import { queryOnce, unlessDamaged } from "../sqlite-failure.ts";
 
 /** About what a tombstone takes in the file, and in the write-ahead log beside the zeros over its entry. */
 const tombstoneBytes = { file: 256, log: 512 };
+/** For each KB of text that is shared, up to a page of both tables of shared values and of both their indexes is written. */
+const sharedWriteFactor = 16;
 
-const longBlockSql = `SELECT last, count, coalesce(plain_bytes, length(wires)) AS plain, length(wires) FROM heap
-  WHERE position = ? AND count > 1 AND plain > ${blockBytesMax}`;
+const longBlockSql = `SELECT last, count, coalesce(plain_bytes, length(wires)) AS plain, length(wires), ${isSharedSql} AS is_shared
+  FROM heap WHERE position = ? AND (is_shared OR (count > 1 AND plain > ${blockBytesMax}))`;
 
+/** A long block of spans, or any block that shares values. */
 export interface LongBlock {
   readonly last: number;
   readonly count: number;
   readonly plainBytes: number;
   readonly storedBytes: number;
+  /** True if its erasure may also delete shared values, up to `plainBytes`. */
+  readonly isShared: boolean;
 }
 
 /** Tombstones that belong in one transaction: those of a long block, or a single other one. */
@@ -30,6 +36,7 @@ export interface TombstoneGroup {
   readonly writtenBytes: number;
   /** Of the file; negative if the group frees more than it takes. */
   readonly growth: number;
+  readonly isShared: boolean;
 }
 
 /** Returns the long blocks in the range of a step. The erasure itself reports damage. */
@@ -42,8 +49,8 @@ export function longBlocksOf(db: Database, heap: HeapView, { log, tombstones }: 
     for (const [position] of heap.reader.blocks(heap.pointers.stateOf(log), range)) {
       const [row] = queryOnce(db, longBlockSql, position);
       if (row === undefined) continue;
-      const [last = 0, count = 0, plainBytes = 0, storedBytes = 0] = row.map(Number);
-      blocks.push({ last, count, plainBytes, storedBytes });
+      const [last = 0, count = 0, plainBytes = 0, storedBytes = 0, shared] = row.map(Number);
+      blocks.push({ last, count, plainBytes, storedBytes, isShared: shared === 1 });
     }
   });
   return blocks;
@@ -71,11 +78,12 @@ function singleGroup(tombstone: Tombstone): TombstoneGroup {
     tombstones: [tombstone],
     writtenBytes: tombstoneBytes.log + tombstone.freedBytes,
     growth: tombstoneBytes.file - tombstone.freedBytes,
+    isShared: false,
   };
 }
 
 function blockGroup(
-  { count, plainBytes, storedBytes }: LongBlock,
+  { count, plainBytes, storedBytes, isShared }: LongBlock,
   tombstones: readonly Tombstone[],
 ): TombstoneGroup {
   const isWhole = tombstones.length === count;
@@ -85,8 +93,12 @@ function blockGroup(
   const growth = remainingBytes + tombstones.length * tombstoneBytes.file - storedBytes;
   return {
     tombstones,
-    writtenBytes: remainingBytes + tombstones.length * tombstoneBytes.log + storedBytes,
+    writtenBytes:
+      remainingBytes +
+      tombstones.length * tombstoneBytes.log +
+      (isShared ? sharedWriteFactor * plainBytes : storedBytes),
     // The erasure of a whole block never waits for room, however well the block is compressed.
     growth: isWhole ? Math.min(0, growth) : growth,
+    isShared,
   };
 }

@@ -9,6 +9,8 @@ export interface ErasurePiece {
   readonly steps: readonly ErasureStep[];
   /** About how much it adds to the file; 0 if it needs no new room. */
   readonly growth: number;
+  /** True if its shared values may need more room than a piece has. It marks nothing, so they can be deleted before the next piece. */
+  readonly releasesValues: boolean;
 }
 
 interface GroupedStep {
@@ -44,8 +46,8 @@ function* cut(grouped: readonly GroupedStep[], bytesMax: number): Generator<Eras
   let writtenBytes = 0;
   let growth = 0;
   const takeTombstones = (): Tombstone[] => tombstones.splice(0).toSorted((a, b) => a.sequence - b.sequence);
-  const takePiece = (): ErasurePiece => {
-    const piece = { steps: steps.splice(0), growth: Math.max(0, growth) };
+  const takePiece = (releasesValues = false): ErasurePiece => {
+    const piece = { steps: steps.splice(0), growth: Math.max(0, growth), releasesValues };
     writtenBytes = 0;
     // Later pieces may use the room that this one frees.
     growth = Math.min(0, growth);
@@ -60,6 +62,10 @@ function* cut(grouped: readonly GroupedStep[], bytesMax: number): Generator<Eras
       tombstones.push(...group.tombstones);
       writtenBytes += group.writtenBytes;
       growth += group.growth;
+      if (group.isShared && group.writtenBytes > bytesMax) {
+        steps.push({ log: step.log, tombstones: takeTombstones() });
+        yield takePiece(true);
+      }
     }
     steps.push({ ...step, tombstones: takeTombstones() });
     writtenBytes += stepBytes;

@@ -116,11 +116,10 @@ test.each(["text-start", "tool-input-available"])(
     await using tab = openTabWithTool(application);
     await using other = openTabWithTool(application);
     tab.faults.push(cutAfter(type));
-    const sent = tab.chat.sendMessage({ text: "Where?" });
+    const shownAtCut = tab.chat.sendMessage({ text: "Where?" }).then(() => tab.chat.messages);
     (await application.call(0)).write(locate);
-    await sent;
+    const messages = await shownAtCut;
     expect(tab.chat.status).toBe("streaming");
-    const { messages } = tab.chat;
     await until("the feed shows less than the response did", () => tab.chat.messages !== messages);
     await answer(application, 0, "In ");
     await answer(application, 1, "Oslo");

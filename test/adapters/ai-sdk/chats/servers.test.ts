@@ -124,7 +124,8 @@ test("--retain-traces keeps the chat with its tokens", async () => {
 });
 
 test("--retain erases the oldest messages of a chat that goes on", async () => {
-  await using server = await startServerProcess({ flags: ["--retain", "chats/*=3s"] });
+  // The last two turns must be younger than this, also on a busy machine.
+  await using server = await startServerProcess({ flags: ["--retain", "chats/*=10s"] });
   const chat = storedChat({ url: server.url, userId: "u1" });
   await chat.say("Where is Faro?", "In the south.");
   const texts = await until(
@@ -134,7 +135,7 @@ test("--retain erases the oldest messages of a chat that goes on", async () => {
       const loaded = textsOf(await chat.store.load(chat.id));
       return !loaded.includes("In the south.") && loaded;
     },
-    patienceMs,
+    2 * patienceMs,
     500,
   );
   expect(texts.slice(-4)).toEqual(["And Braga?", "In the north.", "And Braga?", "In the north."]);

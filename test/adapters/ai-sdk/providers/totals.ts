@@ -1,4 +1,4 @@
-// What the ledger must count, by the providers' log and the rules of docs/reference/endings.md.
+// What the ledger must count, by the providers' log and the rules of docs/reference/reading-rules.md.
 import { brokenInput } from "./random-reply.ts";
 import type { LoggedCall, Reply } from "./stand-in.ts";
 

@@ -49,7 +49,7 @@ export declare const ConsumerSchema: GenMessage<Consumer>;
  */
 export type ConsumerLag = Message<"converge.ledger.v1.ConsumerLag"> & {
     /**
-     * Entries below the prefix that follow the saved position, whatever their keys.
+     * The entries that the next run of the worker gets.
      *
      * @generated from field: uint64 entries = 1;
      */
@@ -66,6 +66,12 @@ export type ConsumerLag = Message<"converge.ledger.v1.ConsumerLag"> & {
      * @generated from field: double seconds = 3;
      */
     seconds: number;
+    /**
+     * The first of them as CONTEXT@SEQUENCE; empty without any, or without read for all of the prefix.
+     *
+     * @generated from field: string first = 4;
+     */
+    first: string;
 };
 /**
  * Describes the message converge.ledger.v1.ConsumerLag.
@@ -121,11 +127,25 @@ export type SaveConsumerRequest = Message<"converge.ledger.v1.SaveConsumerReques
      */
     key: string;
     /**
-     * The cursor of an event of FollowContexts, "now" for the end of the ledger, or empty for its beginning.
+     * The cursor of an event of FollowContexts. Any of these makes the save a reset: "now" for the end of the ledger, empty for its
+     * beginning, a time such as 2h or 2026-12-24T18:30, and CONTEXT@SEQUENCE of the first waiting entry, which is then passed.
      *
      * @generated from field: string cursor = 4;
      */
     cursor: string;
+    /**
+     * Makes the save of a cursor a reset, too. A reset holds until a worker has continued from it, or a save without previous follows.
+     *
+     * @generated from field: bool reset = 5;
+     */
+    reset: boolean;
+    /**
+     * From a worker that follows resets: the cursor that it has last read or saved, or was told to continue at. Such a save is no reset.
+     * NOT_FOUND if the consumer was deleted since.
+     *
+     * @generated from field: optional string previous = 6;
+     */
+    previous?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.SaveConsumerRequest.
@@ -133,9 +153,24 @@ export type SaveConsumerRequest = Message<"converge.ledger.v1.SaveConsumerReques
  */
 export declare const SaveConsumerRequestSchema: GenMessage<SaveConsumerRequest>;
 /**
+ * Both fields answer a save with previous.
+ *
  * @generated from message converge.ledger.v1.SaveConsumerResponse
  */
-export type SaveConsumerResponse = Message<"converge.ledger.v1.SaveConsumerResponse"> & {};
+export type SaveConsumerResponse = Message<"converge.ledger.v1.SaveConsumerResponse"> & {
+    /**
+     * The worker is to continue at this cursor: after a reset, or where its share begins.
+     *
+     * @generated from field: optional string continue_at = 1;
+     */
+    continueAt?: string | undefined;
+    /**
+     * True if another worker has saved under the name since.
+     *
+     * @generated from field: bool has_other_worker = 2;
+     */
+    hasOtherWorker: boolean;
+};
 /**
  * Describes the message converge.ledger.v1.SaveConsumerResponse.
  * Use `create(SaveConsumerResponseSchema)` to create a new message.
@@ -215,6 +250,8 @@ export declare const DeleteConsumerResponseSchema: GenMessage<DeleteConsumerResp
  * A worker reads its cursor, calls LedgerService/FollowContexts with it, and saves a newer one from time to time. There are no leases:
  * the last save wins. Scopes cover the name of a consumer as they cover a context id. Errors are as described for
  * converge.context.v1.ContextService.
+ *
+ * Workers that divide the contexts of NAME each have a consumer NAME/share-INDEX-of-COUNT. A save or a deletion of NAME applies to all.
  *
  * @generated from service converge.ledger.v1.ConsumerService
  */

@@ -124,7 +124,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     feedback: string;
     /**
-     * Only those with a message or a title that has all these words and quoted phrases. Each has a match.
+     * Only those with a message, a note or a title that has all these words and quoted phrases. Each has a match.
      *
      * @generated from field: string text = 20;
      */
@@ -168,6 +168,24 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: bool as_typed = 26;
      */
     asTyped: boolean;
+    /**
+     * The kind of the step that tool, model and error describe, as in FailureGroup. model must then be the exact name.
+     *
+     * @generated from field: string step_kind = 27;
+     */
+    stepKind: string;
+    /**
+     * Only those of this Sender: its prefix, followed by its service if it has one. A dash stands for the empty prefix.
+     *
+     * @generated from field: string sender = 28;
+     */
+    sender: string;
+    /**
+     * Sets running in the summaries.
+     *
+     * @generated from field: bool mark_running = 29;
+     */
+    markRunning: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
@@ -190,6 +208,12 @@ export type CountConversationsRequest = Message<"converge.ledger.v1.CountConvers
      * @generated from field: bool quick = 2;
      */
     quick: boolean;
+    /**
+     * True: nothing is counted, and agents and labels come from all conversations of the period, up to 1,000 values each.
+     *
+     * @generated from field: bool choices_only = 3;
+     */
+    choicesOnly: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.CountConversationsRequest.
@@ -433,7 +457,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     firstQuestion: string;
     /**
-     * The number of the user's messages.
+     * The number of the user's messages. Work without any is one turn.
      *
      * @generated from field: uint32 turns = 5;
      */
@@ -578,6 +602,12 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      * @generated from field: optional string project = 30;
      */
     project?: string | undefined;
+    /**
+     * In a list with mark_running: true if its last message is recent, and an answer is due or is being streamed.
+     *
+     * @generated from field: optional bool running = 31;
+     */
+    running?: boolean | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.
@@ -809,6 +839,19 @@ export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
      * @generated from field: string error = 18;
      */
     error: string;
+    /**
+     * The JSON of model, messages, tools and parameters in the form of OpenAI's Chat Completions, as recorded if the record has that
+     * form. Empty if the request is missing, and from servers of version 0.7.0.
+     *
+     * @generated from field: string request = 19;
+     */
+    request: string;
+    /**
+     * What the record has, and request lacks.
+     *
+     * @generated from field: repeated string request_caveats = 20;
+     */
+    requestCaveats: string[];
 };
 /**
  * Describes the message converge.ledger.v1.ModelInput.

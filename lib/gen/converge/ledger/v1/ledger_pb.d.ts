@@ -882,12 +882,40 @@ export type FollowContextsRequest = Message<"converge.ledger.v1.FollowContextsRe
      * @generated from field: repeated converge.ledger.v1.ContextPosition positions = 6;
      */
     positions: ContextPosition[];
+    /**
+     * Only this share of the contexts.
+     *
+     * @generated from field: converge.ledger.v1.ContextShare share = 7;
+     */
+    share?: ContextShare | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.FollowContextsRequest.
  * Use `create(FollowContextsRequestSchema)` to create a new message.
  */
 export declare const FollowContextsRequestSchema: GenMessage<FollowContextsRequest>;
+/**
+ * The contexts for which the CRC-32 of the id, modulo count, is index.
+ *
+ * @generated from message converge.ledger.v1.ContextShare
+ */
+export type ContextShare = Message<"converge.ledger.v1.ContextShare"> & {
+    /**
+     * @generated from field: uint32 index = 1;
+     */
+    index: number;
+    /**
+     * At most 50.
+     *
+     * @generated from field: uint32 count = 2;
+     */
+    count: number;
+};
+/**
+ * Describes the message converge.ledger.v1.ContextShare.
+ * Use `create(ContextShareSchema)` to create a new message.
+ */
+export declare const ContextShareSchema: GenMessage<ContextShare>;
 /**
  * @generated from message converge.ledger.v1.FollowContextsResponse
  */

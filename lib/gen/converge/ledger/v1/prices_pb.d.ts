@@ -336,6 +336,12 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
      * @generated from field: uint32 stopped_calls = 8;
      */
     stoppedCalls: number;
+    /**
+     * Of the other unpriced_calls, those that report no tokens, so that no price would apply. Missing if there are none.
+     *
+     * @generated from field: optional uint32 tokenless_calls = 9;
+     */
+    tokenlessCalls?: number | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.Spend.

@@ -480,7 +480,7 @@ export type LabelValueUsage = Message<"converge.ledger.v1.LabelValueUsage"> & {
      */
     newFailureCount?: number | undefined;
     /**
-     * The five most frequent of them, with their occurrences under this value.
+     * The 100 most frequent of them, with their occurrences under this value.
      *
      * @generated from field: repeated converge.ledger.v1.FailureGroup new_failures = 12;
      */

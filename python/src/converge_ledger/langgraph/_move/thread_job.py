@@ -173,7 +173,7 @@ class ThreadJob(Job[Key]):
                 yield key
         async for thread_id in self.tables.thread_ids():
             if id_of(name_of(thread_id)) is None:
-                async for info in self.ledger.list(self._context_of(thread_id), limit=1, with_erased=True):
+                async for info in self.ledger.list(f"{self._context_of(thread_id)}*", limit=1, with_erased=True):
                     if await self._is_erased(thread_id, info):
                         yield thread_id
 

@@ -56,7 +56,7 @@ export const consumerRoutes: readonly Route[] = [
         name: "cursor",
         guesses: ["after", "position"],
         description:
-          "a cursor of a watch of the prefix, now for the end of the ledger, or empty for its beginning",
+          "a cursor of a watch of the prefix, now for the end of the ledger, empty for its beginning, a time, or CONTEXT@SEQUENCE of the first waiting entry",
       },
     ],
     answers: { 204: { description: "The position is on disk." } },
@@ -111,6 +111,11 @@ function describe({ name, prefix, key, cursor, savedAtNs, lag }: ConsumerInfo): 
     key,
     cursor,
     saved: timeText(savedAtNs),
-    lag: lag && { entries: lag.entries, lowerBound: lag.isLowerBound, seconds: lag.seconds },
+    lag: lag && {
+      entries: lag.entries,
+      lowerBound: lag.isLowerBound,
+      seconds: lag.seconds,
+      first: lag.first,
+    },
   };
 }

@@ -314,9 +314,10 @@ export const schemas = {
   Context: object({ context: text, latest: whole, bytes: whole, created: time, changed: time }),
   Consumer: object({ name: text, prefix: text, key: text, cursor: text, saved: time, "lag?": ref("Lag") }),
   Lag: object({
-    entries: { ...whole, description: "Entries below the prefix that follow the saved position." },
+    entries: { ...whole, description: "The entries that the next run of the worker gets." },
     lowerBound: { type: "boolean", description: "True if there may be more." },
     seconds: { type: "number", description: "The age of the first of them." },
+    "first?": { ...text, description: "The first of them, as CONTEXT@SEQUENCE." },
   }),
   Consumers: object({ consumers: list(ref("Consumer")), "next?": next }),
   Price: described("Rates are US dollars for a million tokens. An empty from means all time.", {

@@ -70,6 +70,11 @@ export function prefixOf({ headers }: Request): string {
   return prefix;
 }
 
+/** Returns the project that a sender names in Phoenix's header. */
+export function projectOf({ headers }: Request): string | undefined {
+  return textOf(headers.get("x-project-name") ?? "") || undefined;
+}
+
 export function otlpStatus(error: unknown): number {
   return statuses.get(error instanceof LedgerError ? error.facts.reason : "") ?? problem(error).status;
 }

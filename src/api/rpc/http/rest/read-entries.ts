@@ -1,5 +1,5 @@
 import { refused } from "../../../../core/reasons.ts";
-import { encodeResumeToken, formatEventId, parseEventId } from "../../../../core/cursor.ts";
+import { encodeResumeToken, formatEventId, parseEventId, uint64Max } from "../../../../core/cursor.ts";
 import { LedgerError, quote } from "../../../../core/errors.ts";
 import { hex } from "../../../../core/hex.ts";
 import { limits } from "../../../../core/limits.ts";
@@ -99,7 +99,7 @@ async function startOf(read: Asked): Promise<Pick<Range, "afterSequence" | "resu
     return { afterSequence: beforeTime, resumeToken: noToken };
   if (typeof sequence === "number" && hashPrefix !== undefined)
     return { afterSequence: 0n, resumeToken: encodeResumeToken(sequence, hashPrefix) };
-  const afterSequence = beyond ?? (sequence === "latest" ? 2n ** 64n - 1n : BigInt(sequence));
+  const afterSequence = beyond ?? (sequence === "latest" ? uint64Max : BigInt(sequence));
   return { afterSequence, resumeToken: noToken };
 }
 

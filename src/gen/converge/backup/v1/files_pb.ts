@@ -14,7 +14,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/backup/v1/files.proto.
  */
 export const file_converge_backup_v1_files: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9iYWNrdXAvdjEvZmlsZXMucHJvdG8SEmNvbnZlcmdlLmJhY2t1cC52MSKCAgoITWFuaWZlc3QSMAoGc291cmNlGAEgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFNvdXJjZRIpCgdpbmRleGVzGAIgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSKAoGcGllY2VzGAMgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSJQoDa2V5GAQgASgLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSFQoNbG9zdF9jb250ZXh0cxgFIAMoCRIYChBzZXJ2ZXJfZGlyZWN0b3J5GAYgASgJEhcKD3NlcnZlcl9kYXRhYmFzZRgHIAEoCSK1AQoERmlsZRIMCgRuYW1lGAEgASgJEg0KBWJ5dGVzGAIgASgNEg4KBnNoYTI1NhgDIAEoCRIrCgVmaXJzdBgEIAEoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5Qb3NpdGlvbhIqCgRsYXN0GAUgASgLMhwuY29udmVyZ2UuYmFja3VwLnYxLlBvc2l0aW9uEg8KB2VudHJpZXMYBiABKA0SFgoOdW5wYWNrZWRfYnl0ZXMYByABKA0iMAoIUG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCI0CgVQaWVjZRIrCgRydW5zGAEgAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFJ1biIzCgVJbmRleBIqCgRsb2dzGAEgAygLMhwuY29udmVyZ2UuYmFja3VwLnYxLlNhdmVkTG9nIpIBCghTYXZlZExvZxISCgpjb250ZXh0X2lkGAEgASgJEgwKBHNpemUYAiABKAQSEAoIZnJvbnRpZXIYAyABKAwSEgoKZ2VuZXJhdGlvbhgEIAEoBBIPCgdsYW1wb3J0GAUgASgEEhUKDWNyZWF0ZWRfYXRfbnMYBiABKAQSFgoOYXBwZW5kZWRfYXRfbnMYByABKARiBnByb3RvMw", [file_converge_ledger_v1_backup]);
+  fileDesc("Ch5jb252ZXJnZS9iYWNrdXAvdjEvZmlsZXMucHJvdG8SEmNvbnZlcmdlLmJhY2t1cC52MSKCAgoITWFuaWZlc3QSMAoGc291cmNlGAEgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkJhY2t1cFNvdXJjZRIpCgdpbmRleGVzGAIgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSKAoGcGllY2VzGAMgAygLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSJQoDa2V5GAQgASgLMhguY29udmVyZ2UuYmFja3VwLnYxLkZpbGUSFQoNbG9zdF9jb250ZXh0cxgFIAMoCRIYChBzZXJ2ZXJfZGlyZWN0b3J5GAYgASgJEhcKD3NlcnZlcl9kYXRhYmFzZRgHIAEoCSLlAQoERmlsZRIMCgRuYW1lGAEgASgJEg0KBWJ5dGVzGAIgASgNEg4KBnNoYTI1NhgDIAEoCRIrCgVmaXJzdBgEIAEoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5Qb3NpdGlvbhIqCgRsYXN0GAUgASgLMhwuY29udmVyZ2UuYmFja3VwLnYxLlBvc2l0aW9uEg8KB2VudHJpZXMYBiABKA0SFgoOdW5wYWNrZWRfYnl0ZXMYByABKA0SLgoGdmFsdWVzGAggASgLMh4uY29udmVyZ2UuYmFja3VwLnYxLlZhbHVlUmFuZ2UiMAoIUG9zaXRpb24SEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCKQAQoFUGllY2USKwoEcnVucxgBIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5CYWNrdXBSdW4SMwoIcGF5bG9hZHMYAiADKAsyIS5jb252ZXJnZS5iYWNrdXAudjEuU2hhcmVkUGF5bG9hZBIVCg12YWx1ZV9udW1iZXJzGAMgAygEEg4KBnZhbHVlcxgEIAMoDCJ1Cg1TaGFyZWRQYXlsb2FkEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDgoGb2Zmc2V0GAMgASgNEi4KBnJhbmdlcxgEIAMoCzIeLmNvbnZlcmdlLmJhY2t1cC52MS5WYWx1ZVJhbmdlIioKClZhbHVlUmFuZ2USDQoFZmlyc3QYASABKAQSDQoFY291bnQYAiABKAQiMwoFSW5kZXgSKgoEbG9ncxgBIAMoCzIcLmNvbnZlcmdlLmJhY2t1cC52MS5TYXZlZExvZyKSAQoIU2F2ZWRMb2cSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRzaXplGAIgASgEEhAKCGZyb250aWVyGAMgASgMEhIKCmdlbmVyYXRpb24YBCABKAQSDwoHbGFtcG9ydBgFIAEoBBIVCg1jcmVhdGVkX2F0X25zGAYgASgEEhYKDmFwcGVuZGVkX2F0X25zGAcgASgEYgZwcm90bzM", [file_converge_ledger_v1_backup]);
 
 /**
  * Written as JSON. It names every other file of the backup.
@@ -119,6 +119,13 @@ export type File = Message<"converge.backup.v1.File"> & {
    * @generated from field: uint32 unpacked_bytes = 7;
    */
   unpackedBytes: number;
+
+  /**
+   * Of a piece: covers the values that it has or refers to. If any piece has some, the manifest is of format 2.
+   *
+   * @generated from field: converge.backup.v1.ValueRange values = 8;
+   */
+  values?: ValueRange | undefined;
 };
 
 /**
@@ -160,6 +167,25 @@ export type Piece = Message<"converge.backup.v1.Piece"> & {
    * @generated from field: repeated converge.ledger.v1.BackupRun runs = 1;
    */
   runs: BackupRun[];
+
+  /**
+   * One for each entry of `runs` whose payload was cut out.
+   *
+   * @generated from field: repeated converge.backup.v1.SharedPayload payloads = 2;
+   */
+  payloads: SharedPayload[];
+
+  /**
+   * Chunks of payloads, and their numbers, which ascend through all pieces. A value stays while any payload refers to it.
+   *
+   * @generated from field: repeated uint64 value_numbers = 3;
+   */
+  valueNumbers: bigint[];
+
+  /**
+   * @generated from field: repeated bytes values = 4;
+   */
+  values: Uint8Array[];
 };
 
 /**
@@ -168,6 +194,66 @@ export type Piece = Message<"converge.backup.v1.Piece"> & {
  */
 export const PieceSchema: GenMessage<Piece> = /*@__PURE__*/
   messageDesc(file_converge_backup_v1_files, 3);
+
+/**
+ * @generated from message converge.backup.v1.SharedPayload
+ */
+export type SharedPayload = Message<"converge.backup.v1.SharedPayload"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * @generated from field: uint64 sequence = 2;
+   */
+  sequence: bigint;
+
+  /**
+   * Where the field, with its tag and length, was cut out of the entry.
+   *
+   * @generated from field: uint32 offset = 3;
+   */
+  offset: number;
+
+  /**
+   * The values that make up the field. They are in this piece or in earlier ones.
+   *
+   * @generated from field: repeated converge.backup.v1.ValueRange ranges = 4;
+   */
+  ranges: ValueRange[];
+};
+
+/**
+ * Describes the message converge.backup.v1.SharedPayload.
+ * Use `create(SharedPayloadSchema)` to create a new message.
+ */
+export const SharedPayloadSchema: GenMessage<SharedPayload> = /*@__PURE__*/
+  messageDesc(file_converge_backup_v1_files, 4);
+
+/**
+ * Values with consecutive numbers.
+ *
+ * @generated from message converge.backup.v1.ValueRange
+ */
+export type ValueRange = Message<"converge.backup.v1.ValueRange"> & {
+  /**
+   * @generated from field: uint64 first = 1;
+   */
+  first: bigint;
+
+  /**
+   * @generated from field: uint64 count = 2;
+   */
+  count: bigint;
+};
+
+/**
+ * Describes the message converge.backup.v1.ValueRange.
+ * Use `create(ValueRangeSchema)` to create a new message.
+ */
+export const ValueRangeSchema: GenMessage<ValueRange> = /*@__PURE__*/
+  messageDesc(file_converge_backup_v1_files, 5);
 
 /**
  * Compressed with Zstandard.
@@ -186,7 +272,7 @@ export type Index = Message<"converge.backup.v1.Index"> & {
  * Use `create(IndexSchema)` to create a new message.
  */
 export const IndexSchema: GenMessage<Index> = /*@__PURE__*/
-  messageDesc(file_converge_backup_v1_files, 4);
+  messageDesc(file_converge_backup_v1_files, 6);
 
 /**
  * How much the backup has of one log.
@@ -239,5 +325,5 @@ export type SavedLog = Message<"converge.backup.v1.SavedLog"> & {
  * Use `create(SavedLogSchema)` to create a new message.
  */
 export const SavedLogSchema: GenMessage<SavedLog> = /*@__PURE__*/
-  messageDesc(file_converge_backup_v1_files, 5);
+  messageDesc(file_converge_backup_v1_files, 7);
 

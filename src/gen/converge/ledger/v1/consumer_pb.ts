@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/consumer.proto.
  */
 export const file_converge_ledger_v1_consumer: GenFile = /*@__PURE__*/
-  fileDesc("CiFjb252ZXJnZS9sZWRnZXIvdjEvY29uc3VtZXIucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSKIAQoIQ29uc3VtZXISDAoEbmFtZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSCwoDa2V5GAMgASgJEg4KBmN1cnNvchgEIAEoCRITCgtzYXZlZF9hdF9ucxgFIAEoBBIsCgNsYWcYBiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXJMYWciRAoLQ29uc3VtZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIPCgdzZWNvbmRzGAMgASgBIiIKEkdldENvbnN1bWVyUmVxdWVzdBIMCgRuYW1lGAEgASgJIkUKE0dldENvbnN1bWVyUmVzcG9uc2USLgoIY29uc3VtZXIYASABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXIiUAoTU2F2ZUNvbnN1bWVyUmVxdWVzdBIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJIhYKFFNhdmVDb25zdW1lclJlc3BvbnNlIjoKFExpc3RDb25zdW1lcnNSZXF1ZXN0EhMKC3N0YXJ0X2FmdGVyGAEgASgJEg0KBWxpbWl0GAIgASgNIlYKFUxpc3RDb25zdW1lcnNSZXNwb25zZRIvCgljb25zdW1lcnMYASADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXISDAoEbW9yZRgCIAEoCCIlChVEZWxldGVDb25zdW1lclJlcXVlc3QSDAoEbmFtZRgBIAEoCSIpChZEZWxldGVDb25zdW1lclJlc3BvbnNlEg8KB2RlbGV0ZWQYASABKAgyowMKD0NvbnN1bWVyU2VydmljZRJeCgtHZXRDb25zdW1lchImLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb25zdW1lclJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29uc3VtZXJSZXNwb25zZRJhCgxTYXZlQ29uc3VtZXISJy5jb252ZXJnZS5sZWRnZXIudjEuU2F2ZUNvbnN1bWVyUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5TYXZlQ29uc3VtZXJSZXNwb25zZRJkCg1MaXN0Q29uc3VtZXJzEiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb25zdW1lcnNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb25zdW1lcnNSZXNwb25zZRJnCg5EZWxldGVDb25zdW1lchIpLmNvbnZlcmdlLmxlZGdlci52MS5EZWxldGVDb25zdW1lclJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuRGVsZXRlQ29uc3VtZXJSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiFjb252ZXJnZS9sZWRnZXIvdjEvY29uc3VtZXIucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSKIAQoIQ29uc3VtZXISDAoEbmFtZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSCwoDa2V5GAMgASgJEg4KBmN1cnNvchgEIAEoCRITCgtzYXZlZF9hdF9ucxgFIAEoBBIsCgNsYWcYBiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXJMYWciUwoLQ29uc3VtZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIPCgdzZWNvbmRzGAMgASgBEg0KBWZpcnN0GAQgASgJIiIKEkdldENvbnN1bWVyUmVxdWVzdBIMCgRuYW1lGAEgASgJIkUKE0dldENvbnN1bWVyUmVzcG9uc2USLgoIY29uc3VtZXIYASABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXIigwEKE1NhdmVDb25zdW1lclJlcXVlc3QSDAoEbmFtZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSCwoDa2V5GAMgASgJEg4KBmN1cnNvchgEIAEoCRINCgVyZXNldBgFIAEoCBIVCghwcmV2aW91cxgGIAEoCUgAiAEBQgsKCV9wcmV2aW91cyJaChRTYXZlQ29uc3VtZXJSZXNwb25zZRIYCgtjb250aW51ZV9hdBgBIAEoCUgAiAEBEhgKEGhhc19vdGhlcl93b3JrZXIYAiABKAhCDgoMX2NvbnRpbnVlX2F0IjoKFExpc3RDb25zdW1lcnNSZXF1ZXN0EhMKC3N0YXJ0X2FmdGVyGAEgASgJEg0KBWxpbWl0GAIgASgNIlYKFUxpc3RDb25zdW1lcnNSZXNwb25zZRIvCgljb25zdW1lcnMYASADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29uc3VtZXISDAoEbW9yZRgCIAEoCCIlChVEZWxldGVDb25zdW1lclJlcXVlc3QSDAoEbmFtZRgBIAEoCSIpChZEZWxldGVDb25zdW1lclJlc3BvbnNlEg8KB2RlbGV0ZWQYASABKAgyowMKD0NvbnN1bWVyU2VydmljZRJeCgtHZXRDb25zdW1lchImLmNvbnZlcmdlLmxlZGdlci52MS5HZXRDb25zdW1lclJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuR2V0Q29uc3VtZXJSZXNwb25zZRJhCgxTYXZlQ29uc3VtZXISJy5jb252ZXJnZS5sZWRnZXIudjEuU2F2ZUNvbnN1bWVyUmVxdWVzdBooLmNvbnZlcmdlLmxlZGdlci52MS5TYXZlQ29uc3VtZXJSZXNwb25zZRJkCg1MaXN0Q29uc3VtZXJzEiguY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb25zdW1lcnNSZXF1ZXN0GikuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb25zdW1lcnNSZXNwb25zZRJnCg5EZWxldGVDb25zdW1lchIpLmNvbnZlcmdlLmxlZGdlci52MS5EZWxldGVDb25zdW1lclJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuRGVsZXRlQ29uc3VtZXJSZXNwb25zZUIdWhtjb252ZXJnZS9sZWRnZXIvdjE7bGVkZ2VydjFiBnByb3RvMw");
 
 /**
  * @generated from message converge.ledger.v1.Consumer
@@ -67,7 +67,7 @@ export const ConsumerSchema: GenMessage<Consumer> = /*@__PURE__*/
  */
 export type ConsumerLag = Message<"converge.ledger.v1.ConsumerLag"> & {
   /**
-   * Entries below the prefix that follow the saved position, whatever their keys.
+   * The entries that the next run of the worker gets.
    *
    * @generated from field: uint64 entries = 1;
    */
@@ -86,6 +86,13 @@ export type ConsumerLag = Message<"converge.ledger.v1.ConsumerLag"> & {
    * @generated from field: double seconds = 3;
    */
   seconds: number;
+
+  /**
+   * The first of them as CONTEXT@SEQUENCE; empty without any, or without read for all of the prefix.
+   *
+   * @generated from field: string first = 4;
+   */
+  first: string;
 };
 
 /**
@@ -153,11 +160,27 @@ export type SaveConsumerRequest = Message<"converge.ledger.v1.SaveConsumerReques
   key: string;
 
   /**
-   * The cursor of an event of FollowContexts, "now" for the end of the ledger, or empty for its beginning.
+   * The cursor of an event of FollowContexts. Any of these makes the save a reset: "now" for the end of the ledger, empty for its
+   * beginning, a time such as 2h or 2026-12-24T18:30, and CONTEXT@SEQUENCE of the first waiting entry, which is then passed.
    *
    * @generated from field: string cursor = 4;
    */
   cursor: string;
+
+  /**
+   * Makes the save of a cursor a reset, too. A reset holds until a worker has continued from it, or a save without previous follows.
+   *
+   * @generated from field: bool reset = 5;
+   */
+  reset: boolean;
+
+  /**
+   * From a worker that follows resets: the cursor that it has last read or saved, or was told to continue at. Such a save is no reset.
+   * NOT_FOUND if the consumer was deleted since.
+   *
+   * @generated from field: optional string previous = 6;
+   */
+  previous?: string | undefined;
 };
 
 /**
@@ -168,9 +191,24 @@ export const SaveConsumerRequestSchema: GenMessage<SaveConsumerRequest> = /*@__P
   messageDesc(file_converge_ledger_v1_consumer, 4);
 
 /**
+ * Both fields answer a save with previous.
+ *
  * @generated from message converge.ledger.v1.SaveConsumerResponse
  */
 export type SaveConsumerResponse = Message<"converge.ledger.v1.SaveConsumerResponse"> & {
+  /**
+   * The worker is to continue at this cursor: after a reset, or where its share begins.
+   *
+   * @generated from field: optional string continue_at = 1;
+   */
+  continueAt?: string | undefined;
+
+  /**
+   * True if another worker has saved under the name since.
+   *
+   * @generated from field: bool has_other_worker = 2;
+   */
+  hasOtherWorker: boolean;
 };
 
 /**
@@ -268,6 +306,8 @@ export const DeleteConsumerResponseSchema: GenMessage<DeleteConsumerResponse> = 
  * A worker reads its cursor, calls LedgerService/FollowContexts with it, and saves a newer one from time to time. There are no leases:
  * the last save wins. Scopes cover the name of a consumer as they cover a context id. Errors are as described for
  * converge.context.v1.ContextService.
+ *
+ * Workers that divide the contexts of NAME each have a consumer NAME/share-INDEX-of-COUNT. A save or a deletion of NAME applies to all.
  *
  * @generated from service converge.ledger.v1.ConsumerService
  */

@@ -17,7 +17,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QilAEKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBISCgpvZl9jYXRhbG9nGAMgASgIEjAKB3JlY29yZHMYBCADKAsyHy5jb252ZXJnZS5wZWVyLnYxLkVyYXN1cmVSZWNvcmQSFwoPb25seV9vdmVyd3JpdGVzGAUgASgIIjUKDUVyYXN1cmVSZWNvcmQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIuCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCBIQCghmYWlsdXJlcxgCIAMoCSI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkigQEKCkxpc3RBbnN3ZXISMQoIY29udGV4dHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8SDAoEbW9yZRgCIAEoCBIsCgZyZXBvcnQYDyABKAsyHC5jb252ZXJnZS5wZWVyLnYxLlRhaWxSZXBvcnRKBAgDEAQikgEKEFJlY2VudExpc3RBbnN3ZXISMQoIY29udGV4dHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8SFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEiwKBnJlcG9ydBgPIAEoCzIcLmNvbnZlcmdlLnBlZXIudjEuVGFpbFJlcG9ydEoECAMQBCJLCgpUYWlsUmVwb3J0EjAKBXRhaWxzGAEgAygLMiEuY29udmVyZ2UucGVlci52MS5VbmNvbW1pdHRlZFRhaWwSCwoDbGVkGAIgAygJIjUKD1VuY29tbWl0dGVkVGFpbBISCgpjb250ZXh0X2lkGAEgASgJEg4KBnN0b3JlZBgCIAEoBCJUCglOb2RlUGxhY2USEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0IjUKEFVuc2V0dGxlZENvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRINCgVhZnRlchgCIAEoBCL2AQoLTm9kZUNoYW5nZXMSEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0Eg8KB2NoYW5nZWQYAyADKAkSDgoGZXJhc2VkGAQgAygJEg4KBmJlaGluZBgFIAEoBBITCgtpc19yZXBsYWNlZBgGIAEoCBINCgVpbmVydBgHIAMoCRIYChBjYXRhbG9nX3JldmlzaW9uGAggASgNEi8KBmNvcGllZBgJIAMoCzIfLmNvbnZlcmdlLnBlZXIudjEuQ29waWVkQ29udGV4dCI0Cg1Db3BpZWRDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSDwoHdGhyb3VnaBgCIAEoBCJBCg1Db25zdW1lclJhbmdlEgwKBG5hbWUYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0iPgoMQ29uc3VtZXJSb3dzEi4KBHJvd3MYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLlN0b3JlZENvbnN1bWVyInQKDlN0b3JlZENvbnN1bWVyEgwKBG5hbWUYASABKAkSDgoGcHJlZml4GAIgASgJEgsKA2tleRgDIAEoCRIOCgZjdXJzb3IYBCABKAkSEwoLc2F2ZWRfYXRfbnMYBSABKAQSEgoKaXNfZGVsZXRlZBgGIAEoCCKhAQoNT3JkZXJRdWVzdGlvbhIQCghvcmRlcl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBBITCgtoYXNoX3ByZWZpeBgDIAEoDBIQCghvbmx5X25ldxgEIAEoCBIOCgZwcmVmaXgYBSABKAkSCwoDa2V5GAYgASgJEhMKC2NvbnRleHRfaWRzGAcgAygJEhMKC3dpdGhfZXJhc2VkGAggASgIImQKCk9yZGVyU3RhcnQSEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSCwoDZW5kGAQgASgEEhAKCHJlcGxhY2VkGAUgASgIImsKCU9yZGVyUGFnZRIqCgVpdGVtcxgBIAMoCzIbLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJJdGVtEhAKCHNlYXJjaGVkGAIgASgEEgsKA2VuZBgDIAEoBBITCgtoYXNoX3ByZWZpeBgEIAEoDCKvAgoJT3JkZXJJdGVtEi4KBGtpbmQYASABKA4yIC5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbS5LaW5kEhAKCHBvc2l0aW9uGAIgASgEEhIKCmNvbnRleHRfaWQYAyABKAkSDQoFYWZ0ZXIYBCABKAQSDwoHdGhyb3VnaBgFIAEoBBIUCgxjb250ZW50X2hhc2gYBiABKAwSDAoEd2lyZRgHIAEoDCKHAQoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASDgoKS0lORF9FTlRSWRABEhAKDEtJTkRfUkVNT1ZBTBACEg0KCUtJTkRfRk9SSxADEhMKD0tJTkRfVU5SRUFEQUJMRRAEEhQKEEtJTkRfVU5DT01NSVRURUQQBRINCglLSU5EX0dPTkUQBiJnCgpPcmRlclNpemVzEjIKBXNpemVzGAEgAygLMiMuY29udmVyZ2UucGVlci52MS5PcmRlclNpemVzLkJvdW5kcxolCgZCb3VuZHMSDQoFbGVhc3QYASABKAESDAoEbW9zdBgCIAEoASJGCghPcmRlckxhZxIPCgdlbnRyaWVzGAEgASgEEhMKC2xvd2VyX2JvdW5kGAIgASgIEhQKDG9sZGVzdF9hdF9ucxgDIAEoBCIcCglPcmRlck5ld3MSDwoHY2hhbmdlcxgBIAEoBCIWChRIb2xkZXJHcm91cHNRdWVzdGlvbiJwCgxIb2xkZXJHcm91cHMSNAoGZ3JvdXBzGAEgAygLMiQuY29udmVyZ2UucGVlci52MS5Ib2xkZXJHcm91cHMuR3JvdXAaKgoFR3JvdXASDwoHaG9sZGVycxgBIAMoCRIQCghjb250ZXh0cxgCIAEoBGIGcHJvdG8z", [file_converge_context_v1_context, file_converge_ledger_v1_ledger]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QilAEKDUVyYXNlZFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBISCgpvZl9jYXRhbG9nGAMgASgIEjAKB3JlY29yZHMYBCADKAsyHy5jb252ZXJnZS5wZWVyLnYxLkVyYXN1cmVSZWNvcmQSFwoPb25seV9vdmVyd3JpdGVzGAUgASgIIjUKDUVyYXN1cmVSZWNvcmQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCIuCgxFcmFzZWRBbnN3ZXISDAoEZG9uZRgBIAEoCBIQCghmYWlsdXJlcxgCIAMoCSI7Cg1TdHJlYW1SZXF1ZXN0EgwKBGhvcHMYASABKA0SDgoGbWV0aG9kGAIgASgJEgwKBGJvZHkYAyABKAwimwEKCVdhdGNoT3BlbhISCgpjb250ZXh0X2lkGAEgASgJEgsKA2tleRgCIAEoCRIOCgZsYXRlc3QYAyABKAgSEAoIc2VxdWVuY2UYBCABKAQSEwoLaGFzaF9wcmVmaXgYBSABKAwSFAoMaGVhcnRiZWF0X21zGAYgASgNEg4KBnJlc2V0cxgHIAEoCBIQCghmcm9udGllchgIIAEoCCLRAQoMV2F0Y2hNZXNzYWdlEigKBWJlZ3VuGAEgASgLMhcuY29udmVyZ2UucGVlci52MS5CZWd1bkgAEiwKB2VudHJpZXMYAiABKAsyGS5jb252ZXJnZS5wZWVyLnYxLkVudHJpZXNIABITCgloZWFydGJlYXQYAyABKARIABITCgljYXVnaHRfdXAYBCABKARIABIPCgVyZXNldBgFIAEoBEgAEiYKBGVkZ2UYBiABKAsyFi5jb252ZXJnZS5wZWVyLnYxLkVkZ2VIAEIGCgRuZXdzIgcKBUJlZ3VuIhoKB0VudHJpZXMSDwoHZW50cmllcxgBIAMoDCImCgRFZGdlEgwKBHNpemUYASABKAQSEAoIc3VidHJlZXMYAiABKAwiLgoKU3RvcmVkS2V5cxISCgpjb250ZXh0X2lkGAEgASgJEgwKBGtleXMYAiADKAkiRgoWQ2hhbmdlZENvbnRleHRzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSDQoFc2luY2UYAiABKAkSDQoFbGltaXQYAyABKA0iWAoVQ2hhbmdlZENvbnRleHRzQW5zd2VyEgwKBG1hcmsYASABKAkSDQoFa25vd24YAiABKAgSDwoHY2hhbmdlZBgDIAMoCRIRCgl1bnNldHRsZWQYBCADKAkigQEKCkxpc3RBbnN3ZXISMQoIY29udGV4dHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8SDAoEbW9yZRgCIAEoCBIsCgZyZXBvcnQYDyABKAsyHC5jb252ZXJnZS5wZWVyLnYxLlRhaWxSZXBvcnRKBAgDEAQikgEKEFJlY2VudExpc3RBbnN3ZXISMQoIY29udGV4dHMYASADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuQ29udGV4dEluZm8SFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEiwKBnJlcG9ydBgPIAEoCzIcLmNvbnZlcmdlLnBlZXIudjEuVGFpbFJlcG9ydEoECAMQBCJLCgpUYWlsUmVwb3J0EjAKBXRhaWxzGAEgAygLMiEuY29udmVyZ2UucGVlci52MS5VbmNvbW1pdHRlZFRhaWwSCwoDbGVkGAIgAygJIjUKD1VuY29tbWl0dGVkVGFpbBISCgpjb250ZXh0X2lkGAEgASgJEg4KBnN0b3JlZBgCIAEoBCJUCglOb2RlUGxhY2USEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0IjUKEFVuc2V0dGxlZENvbnRleHQSEgoKY29udGV4dF9pZBgBIAEoCRINCgVhZnRlchgCIAEoBCL2AQoLTm9kZUNoYW5nZXMSEAoIcG9zaXRpb24YASABKAkSNQoJdW5zZXR0bGVkGAIgAygLMiIuY29udmVyZ2UucGVlci52MS5VbnNldHRsZWRDb250ZXh0Eg8KB2NoYW5nZWQYAyADKAkSDgoGZXJhc2VkGAQgAygJEg4KBmJlaGluZBgFIAEoBBITCgtpc19yZXBsYWNlZBgGIAEoCBINCgVpbmVydBgHIAMoCRIYChBjYXRhbG9nX3JldmlzaW9uGAggASgNEi8KBmNvcGllZBgJIAMoCzIfLmNvbnZlcmdlLnBlZXIudjEuQ29waWVkQ29udGV4dCI0Cg1Db3BpZWRDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSDwoHdGhyb3VnaBgCIAEoBCJMChJDYXRhbG9nUm93c1JlcXVlc3QSCwoDaWRzGAEgAygJEg0KBXRlcm1zGAIgASgJEhoKEmNvbnZlcnNhdGlvbl9ieXRlcxgDIAEoBCJICgtDYXRhbG9nUm93cxIqCgRyb3dzGAEgAygLMhwuY29udmVyZ2UucGVlci52MS5DYXRhbG9nUm93Eg0KBWxhdGVyGAIgAygJIkQKCkNhdGFsb2dSb3cSCgoCaWQYASABKAkSDAoEYm9keRgCIAEoDBIMCgRsaW5lGAMgASgMEg4KBmNwdV9tcxgEIAEoASIlCg5TdG9yZWRDb250ZXh0cxITCgtjb250ZXh0X2lkcxgBIAMoCSJBCg1Db25zdW1lclJhbmdlEgwKBG5hbWUYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0iPgoMQ29uc3VtZXJSb3dzEi4KBHJvd3MYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLlN0b3JlZENvbnN1bWVyInQKDlN0b3JlZENvbnN1bWVyEgwKBG5hbWUYASABKAkSDgoGcHJlZml4GAIgASgJEgsKA2tleRgDIAEoCRIOCgZjdXJzb3IYBCABKAkSEwoLc2F2ZWRfYXRfbnMYBSABKAQSEgoKaXNfZGVsZXRlZBgGIAEoCCKhAQoNT3JkZXJRdWVzdGlvbhIQCghvcmRlcl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBBITCgtoYXNoX3ByZWZpeBgDIAEoDBIQCghvbmx5X25ldxgEIAEoCBIOCgZwcmVmaXgYBSABKAkSCwoDa2V5GAYgASgJEhMKC2NvbnRleHRfaWRzGAcgAygJEhMKC3dpdGhfZXJhc2VkGAggASgIImQKCk9yZGVyU3RhcnQSEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSCwoDZW5kGAQgASgEEhAKCHJlcGxhY2VkGAUgASgIImsKCU9yZGVyUGFnZRIqCgVpdGVtcxgBIAMoCzIbLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJJdGVtEhAKCHNlYXJjaGVkGAIgASgEEgsKA2VuZBgDIAEoBBITCgtoYXNoX3ByZWZpeBgEIAEoDCKvAgoJT3JkZXJJdGVtEi4KBGtpbmQYASABKA4yIC5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbS5LaW5kEhAKCHBvc2l0aW9uGAIgASgEEhIKCmNvbnRleHRfaWQYAyABKAkSDQoFYWZ0ZXIYBCABKAQSDwoHdGhyb3VnaBgFIAEoBBIUCgxjb250ZW50X2hhc2gYBiABKAwSDAoEd2lyZRgHIAEoDCKHAQoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASDgoKS0lORF9FTlRSWRABEhAKDEtJTkRfUkVNT1ZBTBACEg0KCUtJTkRfRk9SSxADEhMKD0tJTkRfVU5SRUFEQUJMRRAEEhQKEEtJTkRfVU5DT01NSVRURUQQBRINCglLSU5EX0dPTkUQBiJnCgpPcmRlclNpemVzEjIKBXNpemVzGAEgAygLMiMuY29udmVyZ2UucGVlci52MS5PcmRlclNpemVzLkJvdW5kcxolCgZCb3VuZHMSDQoFbGVhc3QYASABKAESDAoEbW9zdBgCIAEoASJGCghPcmRlckxhZxIPCgdlbnRyaWVzGAEgASgEEhMKC2xvd2VyX2JvdW5kGAIgASgIEhQKDG9sZGVzdF9hdF9ucxgDIAEoBCIcCglPcmRlck5ld3MSDwoHY2hhbmdlcxgBIAEoBCIWChRIb2xkZXJHcm91cHNRdWVzdGlvbiJwCgxIb2xkZXJHcm91cHMSNAoGZ3JvdXBzGAEgAygLMiQuY29udmVyZ2UucGVlci52MS5Ib2xkZXJHcm91cHMuR3JvdXAaKgoFR3JvdXASDwoHaG9sZGVycxgBIAMoCRIQCghjb250ZXh0cxgCIAEoBGIGcHJvdG8z", [file_converge_context_v1_context, file_converge_ledger_v1_ledger]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -979,6 +979,120 @@ export const CopiedContextSchema: GenMessage<CopiedContext> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 29);
 
 /**
+ * Asks a node for rows of its catalog, with every change that was acknowledged before the call. Nodes of 0.7.0 refuse it.
+ *
+ * @generated from message converge.peer.v1.CatalogRowsRequest
+ */
+export type CatalogRowsRequest = Message<"converge.peer.v1.CatalogRowsRequest"> & {
+  /**
+   * @generated from field: repeated string ids = 1;
+   */
+  ids: string[];
+
+  /**
+   * The caller's revision and generation of the catalog, version of the attribute names, and roster. The node must have the same.
+   *
+   * @generated from field: string terms = 2;
+   */
+  terms: string;
+
+  /**
+   * The caller's memory for one conversation. The node must have as much.
+   *
+   * @generated from field: uint64 conversation_bytes = 3;
+   */
+  conversationBytes: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.CatalogRowsRequest.
+ * Use `create(CatalogRowsRequestSchema)` to create a new message.
+ */
+export const CatalogRowsRequestSchema: GenMessage<CatalogRowsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 30);
+
+/**
+ * The caller reads the contexts that are in neither list, and all if all are in `later`.
+ *
+ * @generated from message converge.peer.v1.CatalogRows
+ */
+export type CatalogRows = Message<"converge.peer.v1.CatalogRows"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.CatalogRow rows = 1;
+   */
+  rows: CatalogRow[];
+
+  /**
+   * To be asked for again.
+   *
+   * @generated from field: repeated string later = 2;
+   */
+  later: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.CatalogRows.
+ * Use `create(CatalogRowsSchema)` to create a new message.
+ */
+export const CatalogRowsSchema: GenMessage<CatalogRows> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 31);
+
+/**
+ * In the stored form of its revision, with checksums.
+ *
+ * @generated from message converge.peer.v1.CatalogRow
+ */
+export type CatalogRow = Message<"converge.peer.v1.CatalogRow"> & {
+  /**
+   * @generated from field: string id = 1;
+   */
+  id: string;
+
+  /**
+   * @generated from field: bytes body = 2;
+   */
+  body: Uint8Array;
+
+  /**
+   * @generated from field: bytes line = 3;
+   */
+  line: Uint8Array;
+
+  /**
+   * The cost of its reading, if the call has caused one.
+   *
+   * @generated from field: double cpu_ms = 4;
+   */
+  cpuMs: number;
+};
+
+/**
+ * Describes the message converge.peer.v1.CatalogRow.
+ * Use `create(CatalogRowSchema)` to create a new message.
+ */
+export const CatalogRowSchema: GenMessage<CatalogRow> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 32);
+
+/**
+ * Asks of which contexts a node has any entries. The answer is the same message, with only those. Nodes of 0.7.0 refuse it.
+ *
+ * @generated from message converge.peer.v1.StoredContexts
+ */
+export type StoredContexts = Message<"converge.peer.v1.StoredContexts"> & {
+  /**
+   * @generated from field: repeated string context_ids = 1;
+   */
+  contextIds: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.StoredContexts.
+ * Use `create(StoredContextsSchema)` to create a new message.
+ */
+export const StoredContextsSchema: GenMessage<StoredContexts> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 33);
+
+/**
  * Asks for a node's own rows of consumers: that of one name, or without a name a page.
  *
  * @generated from message converge.peer.v1.ConsumerRange
@@ -1005,7 +1119,7 @@ export type ConsumerRange = Message<"converge.peer.v1.ConsumerRange"> & {
  * Use `create(ConsumerRangeSchema)` to create a new message.
  */
 export const ConsumerRangeSchema: GenMessage<ConsumerRange> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 30);
+  messageDesc(file_converge_peer_v1_forward, 34);
 
 /**
  * The answer to ConsumerRange, or rows to store unless the node has newer ones.
@@ -1024,7 +1138,7 @@ export type ConsumerRows = Message<"converge.peer.v1.ConsumerRows"> & {
  * Use `create(ConsumerRowsSchema)` to create a new message.
  */
 export const ConsumerRowsSchema: GenMessage<ConsumerRows> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 31);
+  messageDesc(file_converge_peer_v1_forward, 35);
 
 /**
  * @generated from message converge.peer.v1.StoredConsumer
@@ -1066,7 +1180,7 @@ export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
  * Use `create(StoredConsumerSchema)` to create a new message.
  */
 export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 32);
+  messageDesc(file_converge_peer_v1_forward, 36);
 
 /**
  * A question about the commit order of a node, at a follower's position in it. Each operation uses some of the fields.
@@ -1124,7 +1238,7 @@ export type OrderQuestion = Message<"converge.peer.v1.OrderQuestion"> & {
  * Use `create(OrderQuestionSchema)` to create a new message.
  */
 export const OrderQuestionSchema: GenMessage<OrderQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 33);
+  messageDesc(file_converge_peer_v1_forward, 37);
 
 /**
  * Where a follower begins in the order.
@@ -1165,7 +1279,7 @@ export type OrderStart = Message<"converge.peer.v1.OrderStart"> & {
  * Use `create(OrderStartSchema)` to create a new message.
  */
 export const OrderStartSchema: GenMessage<OrderStart> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 34);
+  messageDesc(file_converge_peer_v1_forward, 38);
 
 /**
  * @generated from message converge.peer.v1.OrderPage
@@ -1199,7 +1313,7 @@ export type OrderPage = Message<"converge.peer.v1.OrderPage"> & {
  * Use `create(OrderPageSchema)` to create a new message.
  */
 export const OrderPageSchema: GenMessage<OrderPage> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 35);
+  messageDesc(file_converge_peer_v1_forward, 39);
 
 /**
  * One entry, whose sequence is `through`, or the entries after `after` up to `through`, or a cut from `after` entries to `through`.
@@ -1248,7 +1362,7 @@ export type OrderItem = Message<"converge.peer.v1.OrderItem"> & {
  * Use `create(OrderItemSchema)` to create a new message.
  */
 export const OrderItemSchema: GenMessage<OrderItem> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 36);
+  messageDesc(file_converge_peer_v1_forward, 40);
 
 /**
  * @generated from enum converge.peer.v1.OrderItem.Kind
@@ -1294,7 +1408,7 @@ export enum OrderItem_Kind {
  * Describes the enum converge.peer.v1.OrderItem.Kind.
  */
 export const OrderItem_KindSchema: GenEnum<OrderItem_Kind> = /*@__PURE__*/
-  enumDesc(file_converge_peer_v1_forward, 36, 0);
+  enumDesc(file_converge_peer_v1_forward, 40, 0);
 
 /**
  * For each context that was asked for, how many entries it had at the position.
@@ -1313,7 +1427,7 @@ export type OrderSizes = Message<"converge.peer.v1.OrderSizes"> & {
  * Use `create(OrderSizesSchema)` to create a new message.
  */
 export const OrderSizesSchema: GenMessage<OrderSizes> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 37);
+  messageDesc(file_converge_peer_v1_forward, 41);
 
 /**
  * @generated from message converge.peer.v1.OrderSizes.Bounds
@@ -1337,7 +1451,7 @@ export type OrderSizes_Bounds = Message<"converge.peer.v1.OrderSizes.Bounds"> & 
  * Use `create(OrderSizes_BoundsSchema)` to create a new message.
  */
 export const OrderSizes_BoundsSchema: GenMessage<OrderSizes_Bounds> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 37, 0);
+  messageDesc(file_converge_peer_v1_forward, 41, 0);
 
 /**
  * @generated from message converge.peer.v1.OrderLag
@@ -1364,7 +1478,7 @@ export type OrderLag = Message<"converge.peer.v1.OrderLag"> & {
  * Use `create(OrderLagSchema)` to create a new message.
  */
 export const OrderLagSchema: GenMessage<OrderLag> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 38);
+  messageDesc(file_converge_peer_v1_forward, 42);
 
 /**
  * A node's count of changes. The answer comes when it differs from that of the question, or after a few seconds.
@@ -1383,7 +1497,7 @@ export type OrderNews = Message<"converge.peer.v1.OrderNews"> & {
  * Use `create(OrderNewsSchema)` to create a new message.
  */
 export const OrderNewsSchema: GenMessage<OrderNews> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 39);
+  messageDesc(file_converge_peer_v1_forward, 43);
 
 /**
  * @generated from message converge.peer.v1.HolderGroupsQuestion
@@ -1396,7 +1510,7 @@ export type HolderGroupsQuestion = Message<"converge.peer.v1.HolderGroupsQuestio
  * Use `create(HolderGroupsQuestionSchema)` to create a new message.
  */
 export const HolderGroupsQuestionSchema: GenMessage<HolderGroupsQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 40);
+  messageDesc(file_converge_peer_v1_forward, 44);
 
 /**
  * How many contexts a node is a replica of, for each set of replicas.
@@ -1415,7 +1529,7 @@ export type HolderGroups = Message<"converge.peer.v1.HolderGroups"> & {
  * Use `create(HolderGroupsSchema)` to create a new message.
  */
 export const HolderGroupsSchema: GenMessage<HolderGroups> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 41);
+  messageDesc(file_converge_peer_v1_forward, 45);
 
 /**
  * @generated from message converge.peer.v1.HolderGroups.Group
@@ -1439,5 +1553,5 @@ export type HolderGroups_Group = Message<"converge.peer.v1.HolderGroups.Group"> 
  * Use `create(HolderGroups_GroupSchema)` to create a new message.
  */
 export const HolderGroups_GroupSchema: GenMessage<HolderGroups_Group> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 41, 0);
+  messageDesc(file_converge_peer_v1_forward, 45, 0);
 

@@ -8,6 +8,7 @@
 import { firstIndexWhere } from "../../../../core/bisect.ts";
 import type { SegmentRow } from "../../../../record/store/index-store.ts";
 import {
+  deltasFormatVersion,
   headerRow,
   rowNumber,
   type Section,
@@ -16,6 +17,7 @@ import {
   segmentFormatVersion,
 } from "../format.ts";
 import { ContextDirectory } from "./context-pages.ts";
+import { Deltas } from "./deltas.ts";
 import { EntryDirectory } from "./entry-pages.ts";
 import { TermDirectory } from "./term-pages.ts";
 import { VarintReader, VarintWriter } from "./varints.ts";
@@ -26,14 +28,24 @@ const checksumBytes = 4;
 /** A segment whose pages have at most this many bytes is one row. */
 const inlineBytesMax = 64 * 1024;
 
-/** Returns all rows of a segment. `contents` has each section at the position of its kind. */
-export function rowsOf(entries: number, contents: readonly Section[]): SegmentRow[] {
+/** Returns all rows of a segment. `paged` has each section before `holes` at the position of its kind. */
+export function rowsOf(
+  entries: number,
+  paged: readonly Section[],
+  deltas: Deltas,
+  holes: readonly number[] = [],
+): SegmentRow[] {
+  const hasDeltas = deltas.count > 0;
+  const contents = [...paged];
+  if (holes.length > 0 || hasDeltas) contents.push(sectionOfHoles(holes));
+  if (hasDeltas) contents.push(deltas.toSection());
+  const version = hasDeltas ? deltasFormatVersion : segmentFormatVersion;
   const pageBytes = contents.flatMap(({ pages }) => pages).reduce((sum, page) => sum + page.length, 0);
   const isInline = pageBytes <= inlineBytesMax;
   const rows: SegmentRow[] = [];
   const writer = new VarintWriter();
   writer.fixed(0, checksumBytes);
-  for (const value of [segmentFormatVersion, entries, isInline ? 1 : 0]) writer.varint(value);
+  for (const value of [version, entries, isInline ? 1 : 0]) writer.varint(value);
   for (const [kind, { pages, directory }] of contents.entries()) {
     writer.sized(directory);
     writer.varint(pages.length);
@@ -48,6 +60,12 @@ export function rowsOf(entries: number, contents: readonly Section[]): SegmentRo
   const header = writer.take();
   viewOf(header).setUint32(0, Bun.hash.crc32(header.subarray(checksumBytes)), true);
   return [{ number: headerRow, bytes: header }, ...rows];
+}
+
+function sectionOfHoles(holes: readonly number[]): Section {
+  const writer = new VarintWriter();
+  for (const hole of holes) writer.varint(hole);
+  return { pages: [], directory: writer.take() };
 }
 
 interface StoredSection {
@@ -66,6 +84,7 @@ export class Header {
   readonly vectorDirectories: Readonly<Record<VectorKind, VectorDirectory>>;
   /** The ascending ordinals of the entries that patches have taken out. */
   readonly holes: number[] = [];
+  readonly deltas: Deltas;
   /** An estimate of the memory that this object holds. */
   readonly memoryBytes: number;
   readonly #sections: StoredSection[] = [];
@@ -77,7 +96,10 @@ export class Header {
     if (viewOf(row).getUint32(0, true) !== Bun.hash.crc32(row.subarray(checksumBytes))) return undefined;
     const reader = new VarintReader(row);
     reader.at = checksumBytes;
-    return reader.varint() === segmentFormatVersion ? new Header(reader) : undefined;
+    const version = reader.varint();
+    return version === segmentFormatVersion || version === deltasFormatVersion
+      ? new Header(reader)
+      : undefined;
   }
 
   private constructor(reader: VarintReader) {
@@ -102,7 +124,8 @@ export class Header {
     };
     for (const holes = new VarintReader(this.directory(sections.holes)); !holes.isDone;)
       this.holes.push(holes.varint());
-    this.memoryBytes += 8 * this.holes.length;
+    this.deltas = Deltas.parse(this.directory(sections.deltas));
+    this.memoryBytes += 8 * this.holes.length + 16 * this.deltas.count;
   }
 
   holesBetween(from: number, to: number): number[] {

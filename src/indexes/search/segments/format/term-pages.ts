@@ -5,6 +5,9 @@
  *     4 · first ordinal + 2 if more postings follow + 1 if a frequency follows; the frequency
  *     the number of further postings, their bytes, and for each: 2 · (gap − 1) + 1 if a frequency follows; the frequency
  *
+ * A frequency of 0, for a word that the entry has only in instructions, is stored as a 1 that follows. Older servers take it for 1.
+ * A 0 that follows stands for {@link absent}.
+ *
  * A frequent term fills several pages, so a search in a few contexts reads one of them and decodes one run.
  *
  * @module
@@ -20,6 +23,8 @@ const pageBytesMax = 3990;
 const runHeadBytesMax = 16;
 
 export const lowestHash: number = -(2 ** 31);
+/** The frequency of a term that a delta lacks and its base has; see `deltas.ts`. */
+export const absent: number = -1;
 
 /** A growing list of ordinals, each with the term's frequency in that entry. */
 export class Postings {
@@ -35,6 +40,18 @@ export class Postings {
     this.ordinals.set(ordinals);
     this.frequencies = new Int32Array(capacity);
     this.frequencies.set(frequencies);
+  }
+
+  /** There must be room for it. */
+  push(ordinal: number, frequency: number): void {
+    this.ordinals[this.count] = ordinal;
+    this.frequencies[this.count++] = frequency;
+  }
+
+  /** Adds the postings of `source` from index `start` to before `end`. */
+  append(source: Postings, start: number = 0, end: number = source.count): void {
+    this.reserve(end - start);
+    for (let i = start; i < end; i += 1) this.push(source.ordinals[i] ?? 0, source.frequencies[i] ?? 0);
   }
 
   /** Gives the postings from index `start` on their new ordinals, and drops those whose new ordinal is negative. */
@@ -105,29 +122,34 @@ export class TermPagesWriter {
     const hasMore = end - start > 1;
     writePosting(page, 2 * first + (hasMore ? 1 : 0), frequencies[start] ?? 0);
     if (hasMore) {
-      page.varint(end - start - 1);
-      page.varint(this.#body.length);
+      page.varint32(end - start - 1);
+      page.varint32(this.#body.length);
       page.drain(this.#body);
     }
   }
 
   #beginRun(hash: number, first: number): void {
     if (this.#page.length === 0) this.#listPage(hash, first);
-    this.#page.varint(hash - this.#hash);
+    this.#page.varint32((hash - this.#hash) | 0);
     this.#hash = hash;
   }
 
   #listPage(hash: number, first: number): void {
-    this.#directory.varint(hash - this.#pageHash);
-    this.#directory.varint(hash === this.#hash ? first : 0);
+    this.#directory.varint32(hash - this.#pageHash);
+    this.#directory.varint32(hash === this.#hash ? first : 0);
     this.#pageHash = hash;
     this.#hash = hash;
   }
 }
 
 function writePosting(writer: VarintWriter, value: number, frequency: number): void {
-  writer.varint(2 * value + (frequency > 1 ? 1 : 0));
-  if (frequency > 1) writer.varint(frequency);
+  writer.varint32(2 * value + (frequency === 1 ? 0 : 1));
+  if (frequency !== 1) writer.varint32(frequency > 1 ? frequency : frequency - absent);
+}
+
+function readFrequency(reader: VarintReader): number {
+  const stored = reader.varint32();
+  return stored > 1 ? stored : stored + absent;
 }
 
 /** The hash and the ordinal at which each page begins. The ordinal is 0 if the term begins on that page. */
@@ -138,9 +160,9 @@ export class TermDirectory {
   constructor(bytes: Uint8Array) {
     const reader = new VarintReader(bytes);
     for (let hash = lowestHash; !reader.isDone;) {
-      hash = (hash + reader.varint()) | 0;
+      hash = (hash + reader.varint32()) | 0;
       this.firstHashes.push(hash);
-      this.#firstOrdinals.push(reader.varint());
+      this.#firstOrdinals.push(reader.varint32());
     }
   }
 
@@ -178,14 +200,14 @@ export class RunCursor {
     this.start = this.end;
     reader.at = this.end;
     if (reader.isDone) return false;
-    this.hash = (this.hash + reader.varint()) | 0;
+    this.hash = (this.hash + reader.varint32()) | 0;
     this.afterHash = reader.at;
-    const head = reader.varint();
+    const head = reader.varint32();
     this.first = head >> 2;
-    this.#firstFrequency = (head & 1) === 0 ? 1 : reader.varint();
+    this.#firstFrequency = (head & 1) === 0 ? 1 : readFrequency(reader);
     const hasMore = (head & 2) !== 0;
-    this.count = hasMore ? reader.varint() + 1 : 1;
-    const bodyBytes = hasMore ? reader.varint() : 0;
+    this.count = hasMore ? reader.varint32() + 1 : 1;
+    const bodyBytes = hasMore ? reader.varint32() : 0;
     this.end = reader.at + bodyBytes;
     return true;
   }
@@ -211,8 +233,8 @@ export class RunCursor {
       // Most postings are one byte, without a frequency.
       if ((head & 0x81) !== 0) {
         reader.at = at - 1;
-        head = reader.varint();
-        if ((head & 1) !== 0) frequency = reader.varint();
+        head = reader.varint32();
+        if ((head & 1) !== 0) frequency = readFrequency(reader);
         at = reader.at;
       }
       ordinal += (head >> 1) + 1;
@@ -231,6 +253,13 @@ export function runsOfTerm(page: Uint8Array, firstHash: number, hash: number): U
   return start === cursor.start ? noRuns : new Uint8Array(page.subarray(start, cursor.start));
 }
 
+/** Returns postings as the runs of one term. */
+export function runsOf(postings: Postings): Uint8Array {
+  const writer = new TermPagesWriter(Infinity);
+  writer.add(0, postings);
+  return writer.finish().pages[0] ?? noRuns;
+}
+
 /** Appends the postings from ordinal `from` to before `to` in the runs of one term. */
 export function readPostings(runs: Uint8Array, from: number, to: number, target: Postings): void {
   const cursor = new RunCursor(runs, 0);
@@ -238,6 +267,14 @@ export function readPostings(runs: Uint8Array, from: number, to: number, target:
   while (cursor.next() && cursor.first <= from) start = cursor.start;
   cursor.end = start;
   while (cursor.next() && cursor.first < to) cursor.read(target, from, to);
+}
+
+/** Returns a copy of those runs of one term that may have a posting from ordinal `from` to before `to`. */
+export function runsBetween(runs: Uint8Array, from: number, to: number): Uint8Array {
+  const cursor = new RunCursor(runs, 0);
+  let start = 0;
+  while (cursor.next() && cursor.first < to) if (cursor.first <= from) start = cursor.start;
+  return runs.slice(start, cursor.start);
 }
 
 export function countPostings(runs: Uint8Array): number {

@@ -27,15 +27,15 @@ export function scanPage(page: Uint8Array, firstHash: number, dropped: DroppedOr
   let hash = firstHash;
   let pageFirst = -1;
   while (reader.at < page.length) {
-    hash = (hash + reader.varint()) | 0;
-    const head = reader.varint();
+    hash = (hash + reader.varint32()) | 0;
+    const head = reader.varint32();
     const first = head >> 2;
     if (pageFirst < 0) pageFirst = first;
-    if ((head & 1) !== 0) reader.varint();
+    if ((head & 1) !== 0) reader.varint32();
     let isFound = first >= from && first < to && (ordinals[first] ?? 0) < 0;
     if ((head & 2) !== 0) {
-      reader.varint();
-      const bodyBytes = reader.varint();
+      reader.varint32();
+      const bodyBytes = reader.varint32();
       const start = reader.at;
       const end = start + bodyBytes;
       if (!isFound && first < to && !goesOnBy(reader, end, from))
@@ -51,7 +51,7 @@ export function scanPage(page: Uint8Array, firstHash: number, dropped: DroppedOr
 function goesOnBy(reader: VarintReader, at: number, ordinal: number): boolean {
   if (reader.bytes[at] !== 0) return false;
   reader.at = at + 1;
-  return reader.varint() >> 2 <= ordinal;
+  return reader.varint32() >> 2 <= ordinal;
 }
 
 /** Looks at the postings of a run after its `first`. */

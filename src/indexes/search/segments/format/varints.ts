@@ -10,13 +10,18 @@ export class VarintWriter {
   length: number = 0;
 
   varint(value: number): void {
-    this.#reserve(8);
+    let rest = value;
+    for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 128)) this.fixed((rest & 127) | 128, 1);
+    this.varint32(rest);
+  }
+
+  /** As `varint` for the low 32 bits of `value`, without sign. It is quicker, because the runtime can use integers throughout. */
+  varint32(value: number): void {
+    this.#reserve(5);
     const bytes = this.#bytes;
     let at = this.length;
-    let large = value;
-    for (; large > 0x7fff_ffff; large = Math.floor(large / 128)) bytes[at++] = (large & 127) | 128;
-    let rest = large | 0;
-    for (; rest > 127; rest >>= 7) bytes[at++] = (rest & 127) | 128;
+    let rest = value | 0;
+    for (; (rest & ~127) !== 0; rest = (rest >>> 7) | 0) bytes[at++] = rest | 128;
     bytes[at++] = rest;
     this.length = at;
   }
@@ -55,7 +60,10 @@ export class VarintWriter {
   }
 
   #reserve(more: number): void {
-    if (this.length + more <= this.#bytes.length) return;
+    if (this.length + more > this.#bytes.length) this.#grow(more);
+  }
+
+  #grow(more: number): void {
     const larger = new Uint8Array(Math.max(this.length + more, 2 * this.#bytes.length));
     larger.set(this.#bytes);
     this.#bytes = larger;
@@ -86,6 +94,20 @@ export class VarintReader {
       if (byte < 128) return value;
     }
     return value + this.varint() * 2 ** 28;
+  }
+
+  /** Reads what `VarintWriter.varint32` wrote, as a signed integer. */
+  varint32(): number {
+    const { bytes } = this;
+    let { at } = this;
+    let byte = bytes[at++] ?? 0;
+    let value = byte & 127;
+    for (let shift = 7; byte > 127; shift += 7) {
+      byte = bytes[at++] ?? 0;
+      value |= (byte & 127) << shift;
+    }
+    this.at = at;
+    return value;
   }
 
   /** Returns a view of bytes that `VarintWriter.sized` wrote. */

@@ -1,4 +1,4 @@
-import type { WordStatistics } from "../../index-port.ts";
+import { instructionWeight, type WordStatistics } from "../../index-port.ts";
 
 const k1 = 0.9;
 const b = 0.4;
@@ -24,7 +24,9 @@ export class WordScorer {
     return this.#rarity * (k1 + 1);
   }
 
+  /** `frequency` is 0 for a word that the entry has only in instructions. */
   score(frequency: number, length: number): number {
+    if (frequency === 0) return instructionWeight * this.score(1, length);
     return (
       (this.#rarity * frequency * (k1 + 1)) / (frequency + k1 * (1 - b + (b * length) / this.#averageLength))
     );

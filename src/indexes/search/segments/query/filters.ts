@@ -20,12 +20,14 @@ export class Filters {
   /** The number of terms in all groups. */
   readonly termCount: number;
   readonly #groups: readonly (readonly number[])[];
+  readonly #frequencyMin: number;
   readonly #postings = new Postings();
 
-  constructor(seed: number, { required, fromMs, throughMs }: IndexConditions) {
+  constructor(seed: number, { required, fromMs, throughMs, outsideInstructions = false }: IndexConditions) {
     this.fromMs = fromMs ?? -Infinity;
     this.throughMs = throughMs ?? Infinity;
     this.#groups = required.map((group) => group.map((term) => termHash(seed, term)));
+    this.#frequencyMin = outsideInstructions ? 1 : 0;
     this.termCount = required.flat().length;
   }
 
@@ -96,6 +98,7 @@ export class Filters {
     const postings = this.#postings;
     postings.count = 0;
     lookup.read(runs, postings);
-    for (let i = 0; i < postings.count; i += 1) target.add(postings.ordinals[i] ?? 0);
+    for (let i = 0; i < postings.count; i += 1)
+      if ((postings.frequencies[i] ?? 0) >= this.#frequencyMin) target.add(postings.ordinals[i] ?? 0);
   }
 }

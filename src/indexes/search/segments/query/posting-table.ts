@@ -1,3 +1,4 @@
+import { instructionScoreMax } from "../../index-port.ts";
 import type { EntryPage } from "../format/entry-pages.ts";
 import { Postings } from "../format/term-pages.ts";
 import { nearbyShare, neighbourDistance, previousShare } from "./bm25.ts";
@@ -119,9 +120,13 @@ export class PostingTable {
 
   /**
    * Returns the score of the posting's entry, or a lower number than `scoreMin` if the score is lower. Words are added in the query's
-   * order, so the rounding is the same for all segments.
+   * order, so the rounding is the same for all segments. An entry with the words only in instructions gets nothing from its neighbours.
    */
   score(posting: number, near: boolean, scoreMin: number): number {
+    if (near && (this.#scores[posting] ?? 0) < instructionScoreMax) {
+      const own = this.#sumOfWords(posting, false, true);
+      if (own < instructionScoreMax) return own;
+    }
     const bound = this.#sumOfWords(posting, near, false);
     return bound < scoreMin ? bound : this.#sumOfWords(posting, near, true);
   }

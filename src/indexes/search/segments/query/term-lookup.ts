@@ -9,6 +9,8 @@ export class TermLookup {
   readonly set: EntrySet;
   readonly #hash: number;
   readonly #range: OrdinalRange;
+  /** True if the range has a delta. Its bases may be anywhere, so all postings of the term are read. */
+  readonly #hasDeltas: boolean;
   readonly #pages: readonly number[];
 
   /** `range` lies within that of `set`. */
@@ -18,12 +20,14 @@ export class TermLookup {
     this.set = set;
     this.#hash = hash;
     this.#range = range;
+    this.#hasDeltas = header.deltas.hasAnyBetween(range.from, range.to);
+    const { from, to } = this.#hasDeltas ? { from: 0, to: header.entries } : range;
     this.#pages =
-      range.from >= range.to || header.pageCount(sections.terms) === 0
+      from >= to || header.pageCount(sections.terms) === 0
         ? []
         : numbersBetween(
-            header.termDirectory.pageOf(hash, range.from),
-            header.termDirectory.pageOf(hash, range.to - 1) + 1,
+            header.termDirectory.pageOf(hash, from),
+            header.termDirectory.pageOf(hash, to - 1) + 1,
           );
   }
 
@@ -31,9 +35,14 @@ export class TermLookup {
     return this.#pages.length;
   }
 
-  /** Returns the term's runs on each page that the range touches. */
+  /** Returns the term's runs that the range touches, in pieces. */
   load(): Promise<Uint8Array[]> {
-    return Promise.all(this.#pages.map((page) => this.set.segment.termRuns(this.#hash, page)));
+    const { segment } = this.set;
+    return Promise.all(
+      this.#hasDeltas
+        ? [segment.decodedRuns(this.#hash, this.#pages, this.#range)]
+        : this.#pages.map((page) => segment.termRuns(this.#hash, page)),
+    );
   }
 
   /** Appends the postings in one element of the result of `load`. */

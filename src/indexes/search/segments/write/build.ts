@@ -13,9 +13,10 @@ import type { Vector } from "../../../../core/vector.ts";
 import { isComparable, vectorOf } from "../../vectors/vector.ts";
 import { spaceOf } from "../format/vector-records.ts";
 import { Pace } from "../pace.ts";
+import { addEntryWords } from "./entry-words.ts";
 import { addFields } from "./field-hashes.ts";
 import { Occurrences } from "./occurrences.ts";
-import { SegmentWords } from "./segment-words.ts";
+import { RecentTexts } from "./recent-texts.ts";
 import { type PlacedVector, SegmentWriter } from "./segment-writer.ts";
 
 interface DecodedEntry {
@@ -23,16 +24,20 @@ interface DecodedEntry {
   readonly embeddings: readonly Vector[] | undefined;
 }
 
+/** For a build that remembers no text beyond its end. */
+const ownTextsBytes = 1024 * 1024;
+
 /** Makes a segment of entries in any order. Tombstones, erasure records and damaged entries are left out. */
 export async function buildSegment(
   seed: number,
   sources: readonly SourceEntry[],
+  allowsDeltas: boolean = false,
+  texts: RecentTexts = new RecentTexts(seed, ownTextsBytes),
 ): Promise<BuiltSegment | undefined> {
   const pace = new Pace();
   const contexts = await decodedByContext(sources, pace);
-  const writer = new SegmentWriter(seed);
+  const writer = new SegmentWriter(seed, allowsDeltas);
   const occurrences = new Occurrences();
-  const words = new SegmentWords(occurrences, seed);
   const vectors: PlacedVector[] = [];
   for (const contextId of [...contexts.keys()].sort(compareCodePoints)) {
     let lastSequence: number | undefined;
@@ -45,7 +50,10 @@ export async function buildSegment(
       }
       lastSequence = entry.sequence;
       const embeddedValues = new EmbeddedValues();
-      const length = embeddings === undefined ? words.add(readEntryText(entry, embeddedValues).passages) : 0;
+      const length =
+        embeddings === undefined
+          ? addEntryWords(occurrences, texts, readEntryText(entry, embeddedValues))
+          : 0;
       for (const vector of embeddings ?? [vectorOf(entry)])
         if (vector !== undefined && isComparable(vector))
           vectors.push({ space: spaceOf(seed, vector), ordinal: writer.entries, values: vector.values });

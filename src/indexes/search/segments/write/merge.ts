@@ -14,11 +14,12 @@ export async function mergeSegments(
   seed: number,
   segments: readonly Segment[],
   without: readonly SequenceRange[],
+  allowsDeltas: boolean,
   pace: Pace,
 ): Promise<BuiltSegment | undefined> {
   const inputs: MergeInput[] = [];
   for (const segment of segments) inputs.push(await mergeInput(segment, without, pace));
-  const writer = new SegmentWriter(seed);
+  const writer = new SegmentWriter(seed, allowsDeltas);
   await mergeEntries(inputs, writer, pace);
   if (writer.entries === 0) return undefined;
   await mergeTerms(inputs, writer, pace);

@@ -1,124 +1,96 @@
-import { Postings, type TermPagesWriter } from "../format/term-pages.ts";
+import { Postings } from "../format/term-pages.ts";
 import type { Pace } from "../pace.ts";
-import { TermNumbers } from "./term-numbers.ts";
+import { type Keyed, sortByKey } from "./radix-sort.ts";
+import type { TermsWriter } from "./terms-writer.ts";
 
 /** The occurrences between two looks at the clock, at least. */
 const stepOccurrences = 4096;
 
-/** The result of a counting sort of the occurrences. */
-interface SortedOccurrences {
-  /** Pairs of a term's hash and number, in the order of the hashes. */
-  readonly terms: Int32Array;
-  /** For each occurrence, the ordinal of its entry; in the order of `terms`. */
-  readonly ordinals: Int32Array;
-  /** By a term's number, the end of its ordinals. */
-  readonly ends: Int32Array;
-}
-
 /** Collects every occurrence of a term, entry by entry, and turns them into postings. */
 export class Occurrences {
   count: number = 0;
-  /** The hash of the last call of `add`. */
-  last: number = 0;
-  readonly #terms = new TermNumbers();
-  /** For each occurrence, the number of its term. */
-  #numbers: Int32Array<ArrayBuffer> = new Int32Array(1024);
-  /** For each entry, the end of its occurrences. */
-  readonly #entryEnds: number[] = [];
+  #hashes: Int32Array<ArrayBuffer> = new Int32Array(1024);
+  /** Divides the occurrences into ranges. `holder` is twice the ordinal of their entry, plus 1 unless they are in instructions. */
+  readonly #ranges: { readonly end: number; readonly holder: number }[] = [];
+  #ordinal = 0;
 
-  add(hash: number): void {
-    if (this.count === this.#numbers.length) this.#grow();
-    this.#numbers[this.count++] = this.#terms.numberOf(hash);
-    this.last = hash;
+  /** The hash of the last call of `add`. */
+  get last(): number {
+    return this.#hashes[this.count - 1] ?? 0;
   }
 
-  /** Adds the earlier occurrences from `start` to before `end` again. */
-  repeat(start: number, end: number): void {
-    if (this.count + end - start > this.#numbers.length) this.#grow();
-    this.#numbers.copyWithin(this.count, start, end);
-    this.count += end - start;
+  add(hash: number): void {
+    if (this.count === this.#hashes.length) this.#grow();
+    this.#hashes[this.count++] = hash;
+  }
+
+  addAll(hashes: Int32Array): void {
+    while (this.count + hashes.length > this.#hashes.length) this.#grow();
+    this.#hashes.set(hashes, this.count);
+    this.count += hashes.length;
+  }
+
+  /** Returns the hashes from the occurrence `start` on. They are valid until the next is added. */
+  since(start: number): Int32Array {
+    return this.#hashes.subarray(start, this.count);
+  }
+
+  /** The occurrences from `start` on are in instructions, and add nothing to a frequency. */
+  markInstructionsFrom(start: number): void {
+    const holder = 2 * this.#ordinal;
+    this.#ranges.push({ end: start, holder: holder + 1 }, { end: this.count, holder });
   }
 
   endEntry(): void {
-    this.#entryEnds.push(this.count);
+    this.#ranges.push({ end: this.count, holder: 2 * this.#ordinal + 1 });
+    this.#ordinal += 1;
   }
 
   /** Call it once, after the last entry. */
-  async writeTo(writer: TermPagesWriter, pace: Pace): Promise<void> {
-    const terms = await this.#terms.takeSorted(pace);
-    const numbers = this.#numbers.subarray(0, this.count);
-    const positions = startsOfTerms(numbers, terms);
-    if (pace.isDue) await pace.pause();
-    const ordinals = placeOrdinals(numbers, this.#entryEnds, positions);
-    const sorted = { terms, ordinals, ends: positions };
+  async writeTo(writer: TermsWriter, pace: Pace): Promise<void> {
+    const holders = new Int32Array(this.count);
+    let start = 0;
+    for (const { end, holder } of this.#ranges) {
+      holders.fill(holder, start, end);
+      start = end;
+    }
+    const sorted = await sortByKey({ keys: this.since(0), values: holders }, pace);
     const postings = new Postings();
-    postings.reserve(this.#entryEnds.length);
-    for (let at = 0; at < terms.length; at = writeTerms(sorted, at, postings, writer))
+    postings.reserve(this.#ordinal);
+    for (let at = 0; at < this.count; at = writeTerms(sorted, at, postings, writer))
       if (pace.isDue) await pace.pause();
   }
 
   #grow(): void {
-    this.#numbers = new Int32Array(this.#numbers.buffer.transfer(2 * this.#numbers.byteLength));
+    this.#hashes = new Int32Array(this.#hashes.buffer.transfer(2 * this.#hashes.byteLength));
   }
 }
 
-/** Returns, by a term's number, how many occurrences the terms before it have. */
-function startsOfTerms(numbers: Int32Array, terms: Int32Array): Int32Array {
-  const counts = new Int32Array(terms.length / 2 + 1);
-  for (let at = 0; at < numbers.length; at += 1) {
-    const number = numbers[at] ?? 0;
-    counts[number] = (counts[number] ?? 0) + 1;
-  }
-  for (let at = 0, start = 0; at < terms.length; at += 2) {
-    const number = terms[at + 1] ?? 0;
-    const count = counts[number] ?? 0;
-    counts[number] = start;
-    start += count;
-  }
-  return counts;
-}
-
-/** Puts the ordinal of each occurrence at the position of its term, and advances that. */
-function placeOrdinals(numbers: Int32Array, entryEnds: readonly number[], positions: Int32Array): Int32Array {
-  const ordinals = new Int32Array(numbers.length);
-  for (let ordinal = 0, at = 0; ordinal < entryEnds.length; ordinal += 1)
-    for (const end = entryEnds[ordinal] ?? 0; at < end; at += 1) {
-      const number = numbers[at] ?? 0;
-      const position = positions[number] ?? 0;
-      ordinals[position] = ordinal;
-      positions[number] = position + 1;
-    }
-  return ordinals;
-}
-
-/** Writes one step's terms from the position `from` in `terms` on, and returns the position of the next. */
+/** Writes one step's terms from the occurrence `from` on, and returns the first of the next. */
 function writeTerms(
-  { terms, ordinals, ends }: SortedOccurrences,
+  { keys: hashes, values: holders }: Keyed,
   from: number,
   postings: Postings,
-  writer: TermPagesWriter,
+  writer: TermsWriter,
 ): number {
-  let start = from === 0 ? 0 : (ends[terms[from - 1] ?? 0] ?? 0);
-  const stepEnd = Math.min(ordinals.length, start + stepOccurrences);
+  const { ordinals, frequencies } = postings;
+  const stepEnd = Math.min(hashes.length, from + stepOccurrences);
   let at = from;
-  for (; start < stepEnd; at += 2) {
-    const end = ends[terms[at + 1] ?? 0] ?? 0;
-    fillPostings(postings, ordinals, start, end);
-    writer.add(terms[at] ?? 0, postings);
-    start = end;
+  while (at < stepEnd) {
+    const hash = hashes[at] ?? 0;
+    let last = -1;
+    for (let ordinal = -1, frequency = 0; at < hashes.length && hashes[at] === hash; at += 1) {
+      const holder = holders[at] ?? 0;
+      // All bits are set if the entry is another. A branch on that would often be mispredicted.
+      const isNew = (ordinal - (holder >> 1)) >> 31;
+      ordinal = holder >> 1;
+      frequency = (frequency & ~isNew) + (holder & 1);
+      last -= isNew;
+      ordinals[last] = ordinal;
+      frequencies[last] = frequency;
+    }
+    postings.count = last + 1;
+    writer.add(hash, postings);
   }
   return at;
-}
-
-/** Makes a posting of each run of equal ordinals. */
-function fillPostings(postings: Postings, ordinals: Int32Array, start: number, end: number): void {
-  let count = 0;
-  for (let at = start; at < end; count += 1) {
-    const first = at;
-    const ordinal = ordinals[at++] ?? 0;
-    while (at < end && ordinals[at] === ordinal) at += 1;
-    postings.ordinals[count] = ordinal;
-    postings.frequencies[count] = at - first;
-  }
-  postings.count = count;
 }

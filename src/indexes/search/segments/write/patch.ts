@@ -10,7 +10,6 @@ import { headerRow, type Section, type SectionKind, sections } from "../format.t
 import { rowsOf } from "../format/header.ts";
 import { Postings, RunCursor, TermPagesWriter } from "../format/term-pages.ts";
 import { type DroppedOrdinals, scanPage } from "../format/term-scan.ts";
-import { VarintWriter } from "../format/varints.ts";
 import { recordsOfPage } from "../format/vector-pages.ts";
 import { ordinalBytes, type VectorKind } from "../format/vector-records.ts";
 import type { Pace } from "../pace.ts";
@@ -19,7 +18,7 @@ import { leftOut, type MergeInput } from "./merge-input.ts";
 /** Shared by all patches: no function here awaits while it uses them. */
 const postings = new Postings();
 
-/** Returns undefined if the segment is small, if half of it would be holes, or if a page would be empty. */
+/** Returns undefined if the segment is small, if half of it would be holes, if a delta would lose its base, or if a page would be empty. */
 export async function patchSegment(
   { header, pages, newOrdinals: ordinals }: MergeInput,
   pace: Pace,
@@ -27,6 +26,8 @@ export async function patchSegment(
   const holes: number[] = [];
   for (let at = ordinals.indexOf(leftOut); at >= 0; at = ordinals.indexOf(leftOut, at + 1)) holes.push(at);
   if (2 * holes.length > header.entries) return undefined;
+  const deltas = header.deltas.filter((ordinal) => ordinals[ordinal] !== leftOut);
+  if (deltas === undefined) return undefined;
   const termPages = pages[sections.terms] ?? [];
   // Earlier holes have no postings: their pages were stored together with the header that lists them.
   const earlier = new Set(header.holes);
@@ -42,9 +43,7 @@ export async function patchSegment(
       directory: header.directory(kind as SectionKind),
     };
   });
-  const list = new VarintWriter();
-  for (const hole of holes) list.varint(hole);
-  const rows = rowsOf(header.entries, [...contents, { pages: [], directory: list.take() }]);
+  const rows = rowsOf(header.entries, contents, deltas, holes);
   const before = pages.flat();
   const changed = rows.filter(
     ({ number, bytes }, at) => number === headerRow || isChanged(bytes, before[at - 1] ?? bytes),

@@ -3,10 +3,10 @@ import { type Section, sections } from "../format.ts";
 import { ContextPagesWriter } from "../format/context-pages.ts";
 import { EntryPagesWriter } from "../format/entry-pages.ts";
 import { rowsOf } from "../format/header.ts";
-import { TermPagesWriter } from "../format/term-pages.ts";
 import { VectorPagesWriter } from "../format/vector-pages.ts";
 import { hasSigns } from "../format/vector-records.ts";
 import type { Pace } from "../pace.ts";
+import { TermsWriter } from "./terms-writer.ts";
 
 export interface PlacedVector {
   readonly space: number;
@@ -16,7 +16,7 @@ export interface PlacedVector {
 
 /** Makes the rows of a segment from entries in the order of context id and sequence, and from their terms and vectors. */
 export class SegmentWriter {
-  readonly terms: TermPagesWriter = new TermPagesWriter();
+  readonly terms: TermsWriter;
   /** The number of entries so far, which is the ordinal of the next one. */
   entries: number = 0;
   readonly #contextPages = new ContextPagesWriter();
@@ -26,7 +26,8 @@ export class SegmentWriter {
   #firstMs = Infinity;
   #lastMs = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, allowsDeltas: boolean = false) {
+    this.terms = new TermsWriter(allowsDeltas);
     this.#entryPages = new EntryPagesWriter(seed);
   }
 
@@ -39,6 +40,7 @@ export class SegmentWriter {
 
   addEntry(sequence: number, timeMs: number, length: number): void {
     this.#entryPages.add(sequence, timeMs, length);
+    this.terms.addEntry(length);
     this.#firstMs = Math.min(this.#firstMs, timeMs);
     this.#lastMs = Math.max(this.#lastMs, timeMs);
     this.entries += 1;
@@ -58,14 +60,16 @@ export class SegmentWriter {
   finish(revision: number): BuiltSegment | undefined {
     if (this.entries === 0) return undefined;
     this.#contextPages.end(this.entries);
+    const { terms, deltas, omitted } = this.terms.finish();
     const contents: Section[] = [];
     contents[sections.contexts] = this.#contextPages.finish();
     contents[sections.entries] = this.#entryPages.finish();
-    contents[sections.terms] = this.terms.finish();
+    contents[sections.terms] = terms;
     contents[sections.vectors] = this.#vectorPages.finish();
     contents[sections.signs] = this.#signPages.finish();
-    const rows = rowsOf(this.entries, contents);
+    const rows = rowsOf(this.entries, contents, deltas);
     const bytes = rows.reduce((sum, row) => sum + row.bytes.length, 0);
-    return { entries: this.entries, bytes, firstMs: this.#firstMs, lastMs: this.#lastMs, revision, rows };
+    const summary = { entries: this.entries, bytes, firstMs: this.#firstMs, lastMs: this.#lastMs, revision };
+    return { ...summary, ...(omitted > 0 && { omitted }), rows };
   }
 }

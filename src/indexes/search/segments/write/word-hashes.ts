@@ -4,8 +4,8 @@
  * @module
  */
 
-import { aliasTerm } from "../../text/word-forms.ts";
-import { mayContinueWord, newWordCursor, visitWordsUntil, type WordVisitor } from "../../text/words.ts";
+import { aliasTerm, type Word, wordOf } from "../../text/word-forms.ts";
+import { mayContinueWord, newWordCursor, visitWordsUntil } from "../../text/words.ts";
 import { termHash } from "../format/hashes.ts";
 import type { Occurrences } from "./occurrences.ts";
 
@@ -21,6 +21,8 @@ const pairBits = 16;
 /** A slot has a spelling, and the hash of its only term. A new word takes the first of a pair, and moves its holder to the second. */
 const slots = new Int32Array(8 << pairBits);
 let slotsSeed = 0;
+/** Such a word gets a slot, so `word-cache.ts` need not have it too. Its objects make every full collection slower. */
+const hasOneTerm = /^(?:[A-Z]?[a-z]+|\d+)$/;
 
 /** Adds each term that `visitWords` finds, and its alias. Returns the number of parts of words. */
 export function addWords(occurrences: Occurrences, seed: number, text: string): number {
@@ -28,7 +30,7 @@ export function addWords(occurrences: Occurrences, seed: number, text: string): 
   slotsSeed = seed;
   const cursor = newWordCursor();
   let length = 0;
-  const add: WordVisitor = ({ parts, terms }) => {
+  const add = ({ parts, terms }: Word): void => {
     for (const term of terms) {
       occurrences.add(termHash(seed, term));
       const alias = aliasTerm(term);
@@ -63,11 +65,15 @@ export function addWords(occurrences: Occurrences, seed: number, text: string): 
       continue;
     }
     const { count } = occurrences;
-    cursor.at = start;
-    visitWordsUntil(text, cursor, start + 1, add);
+    const spelling = isPlain ? text.slice(start, at) : "";
+    if (hasOneTerm.test(spelling)) add(wordOf(spelling));
+    else {
+      cursor.at = start;
+      visitWordsUntil(text, cursor, start + 1, add);
+      at = cursor.at;
+    }
     if (isPlain && occurrences.count === count + 1)
       slots.copyWithin(pair + 4, pair, pair + 4).set([low, middle, high, occurrences.last], pair);
-    at = cursor.at;
   }
   return length;
 }

@@ -131,7 +131,7 @@ function toolOf(stored: TelemetryRecord): EventDetails {
     kind: "tool",
     key: `tool ${firstText(id, tool)}`,
     conventional: toolAttributes(tool, id),
-    input: decoded(tool_input ?? tool_parameters) ?? rest["full_command"] ?? rest["file_path"],
+    input: tool_input ?? tool_parameters ?? rest["full_command"] ?? rest["file_path"],
     output: output ?? content ?? diff,
     isRejected,
     error: hasFailed ? (firstText(rest["error"]) ?? "") : undefined,

@@ -6,7 +6,6 @@
 
 import { firstText, type JsonObject } from "../../../../core/json-values.ts";
 import { statusOfOutput } from "../../codex/messages.ts";
-import { decoded } from "../attributes.ts";
 import { eventsOf } from "../span-events.ts";
 import type { TelemetryRecord } from "../telemetry-record.ts";
 import {
@@ -113,7 +112,7 @@ function toolOf(attributes: JsonObject): EventDetails {
     key: `tool ${firstText(id, name)}`,
     conventional: toolAttributes(name, id),
     durationMs: numberOf(attributes["duration_ms"]),
-    input: decoded(attributes["arguments"]),
+    input: attributes["arguments"],
     output,
     isRejected: status === "rejected",
     error: hasFailed ? "" : undefined,

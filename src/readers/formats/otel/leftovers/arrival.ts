@@ -5,6 +5,7 @@
  */
 
 import type { PlacedMessage } from "../../../conversation.ts";
+import { recordsNamed, strayLogsOf } from "../trace-parts.ts";
 import type { PlacedRecord, Span, Trace } from "../trace.ts";
 
 export interface Arrival {
@@ -24,12 +25,9 @@ export function arrivalOf(traces: readonly Trace[], spans: readonly Span[], name
       all.length > (own.get(contextId)?.length ?? 0) ? contextId : [],
     ),
   );
-  const strays = traces.flatMap(({ contextId, spans: all, logs }) => {
-    if (logs.length === 0) return [];
-    const ids = new Set(all.map(({ id }) => id));
-    const isOwn = ({ named }: PlacedRecord): boolean => named === name || !sharedTraces.has(contextId);
-    return logs.filter((log) => !ids.has(log.spanId) && isOwn(log));
-  });
+  const strays = traces.flatMap((trace) =>
+    sharedTraces.has(trace.contextId) ? recordsNamed(strayLogsOf(trace), name) : strayLogsOf(trace),
+  );
   const records = [
     ...spans.flatMap((span) => [span, ...span.logs].map((record) => [record, span] as const)),
     ...strays.map((log) => [log, undefined] as const),

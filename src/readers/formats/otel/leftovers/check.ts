@@ -14,6 +14,7 @@ import {
   type Places,
   uncountedCall,
   unshownText,
+  unusedCost,
   unusedTokens,
 } from "../lack-caveats.ts";
 import type { ToldSpans } from "../messages.ts";
@@ -41,11 +42,18 @@ export function withLeftovers(told: ToldSpans, arrival: Arrival, isShortened: bo
   const lacksText = caveats.some(({ text }) => absentTexts.some((each) => each.text === text));
   const texts = isShortened ? unfound.filter((text) => text.fillsGap && lacksText) : unfound;
   const counts = unusedCountsOf(arrival, messages);
+  const paidTraces = new Set(
+    messages.flatMap(({ cost, contextId }) => (cost === undefined ? [] : contextId)),
+  );
+  const costs = arrival.records.flatMap(([record]) =>
+    paidTraces.has(record.contextId) ? [] : (record.readLoose?.()?.costs ?? []),
+  );
   const fillsGap = texts.some((text) => text.fillsGap);
   const refuted = [...(fillsGap ? absentTexts : []), ...(counts.length > 0 ? absentTokens : [])];
   const found: Caveat[] = [
     ...(texts.length > 0 ? [unshownText(placesOf(texts), fillsGap)] : []),
     ...(counts.length > 0 ? [unusedTokens(placesOf(counts))] : []),
+    ...(costs.length > 0 ? [unusedCost(placesOf(costs))] : []),
     ...(hasUncountedCall(arrival, messages) ? [uncountedCall] : []),
   ];
   return {

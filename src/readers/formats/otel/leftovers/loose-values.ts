@@ -5,8 +5,8 @@
  * @module
  */
 
-import { asList, isJsonObject, type JsonObject, scalarText } from "../../../../core/json-values.ts";
-import { decoded, factName } from "../attributes.ts";
+import { asList, asObject, isJsonObject, type JsonObject, scalarText } from "../../../../core/json-values.ts";
+import { decoded, factName, factValue } from "../attributes.ts";
 import { agentEventOf } from "../coding-agents/records.ts";
 import { type Fact, isDialectName, namesOf } from "../dialects.ts";
 import { printedValueOf } from "../python-repr.ts";
@@ -41,6 +41,8 @@ export interface LooseCount extends Place {
 export interface LooseValues {
   readonly texts: readonly LooseText[];
   readonly counts: readonly LooseCount[];
+  /** The attributes that state a cost, if the record's own reading has none. */
+  readonly costs: readonly Place[];
 }
 
 /** The way to a value within its attribute, event or body. */
@@ -66,6 +68,9 @@ const prose = /\p{L}\S*\s+\S+\s+\S*\p{L}|\p{L}\S*\s+\p{L}+[.!?]$|[\p{sc=Han}\p{s
 const proseLength = 120;
 const structure = /^\s*"?(?:[[{]|[\w.]+\()/;
 const printedObject = /^<[\w.]+ /;
+/** Other costs are those of the application's own business, or limits. */
+const costName =
+  /(?:^(?:gen_ai|llm|ai)\.(?!.*(?:max|limit|budget)).*|(?:usage|response|llm)[._]?(?:total[._]?)?)cost(?:[._]?(?:total|usd))?$/i;
 const firstIndex = /\.\d+(?:\.|$)/;
 
 /** These bound the work and the memory for one record. The newest messages are at the end of a list. */
@@ -92,12 +97,21 @@ export function looseValuesOf(
   const finder = new Finder(lacking, facts?.kind === "tool");
   if (isSpan) {
     finder.addAttributes(stored.attributes);
+    if (facts?.kind === "llm" && !lacking.includes("output")) finder.addResponse(stored.attributes);
     for (const event of asList(stored.record["events"]).filter(isJsonObject))
       finder.addEvent(eventOf(event), "event");
   } else if (lacking.length === directions.length) finder.addEvent(eventOf(stored.record), "log record");
   const texts = finder.texts();
   const counts = withoutOwnUsage(finder.counts, stored, facts).slice(0, bounds.counts);
-  return texts.length + counts.length > 0 ? { texts, counts } : undefined;
+  const costs = facts?.cost === undefined ? costsIn(stored.attributes) : [];
+  return texts.length + counts.length + costs.length > 0 ? { texts, counts, costs } : undefined;
+}
+
+function costsIn(attributes: JsonObject): Place[] {
+  return Object.keys(attributes)
+    .filter((name) => costName.test(name) && Number(scalarText(attributes[name])) > 0)
+    .slice(0, bounds.counts)
+    .map((name) => placeOf("attribute", name));
 }
 
 function hasContents({ messages, value }: Side): boolean {
@@ -152,6 +166,17 @@ class Finder {
       .map((side) => attributes[factName(attributes, side) ?? ""]);
     for (const name in attributes)
       if (!read.includes(attributes[name])) this.#addAttribute(name, attributes[name]);
+  }
+
+  /** Adds the counts in the usage of an output that has been read. Its other members may be the model's own JSON. */
+  addResponse(attributes: JsonObject): void {
+    const name = factName(attributes, "output") ?? "";
+    const stored = attributes[name];
+    if (typeof stored === "string" && !/usage/i.test(stored)) return;
+    const place = placeOf("attribute", name);
+    for (const [key, value] of Object.entries(asObject(factValue(attributes, "output"))))
+      if (/usage/i.test(key))
+        this.#add(value, { place, name: key, depth: 1, nature: "aside", isInList: false });
   }
 
   addEvent({ name, attributes, body }: SpanEvent, holder: Place["holder"]): void {

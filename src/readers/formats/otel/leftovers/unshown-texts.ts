@@ -7,7 +7,7 @@
 
 import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part } from "../../../message.ts";
-import { parseJson } from "../../values.ts";
+import { valueIn } from "../../values.ts";
 import type { PlacedRecord, Span } from "../trace.ts";
 import { isSentence, textOf } from "../turns/wording.ts";
 import { type Arrival, sourcesOf } from "./arrival.ts";
@@ -94,7 +94,7 @@ function textsOfPart(part: Part): string[] {
   if (part.kind === "file") return [];
   const json = part.kind === "call" ? part.arguments : part.value;
   // An abridged value may be cut off.
-  return textsOfValue(parseJson(json) ?? new TextDecoder().decode(json), 0);
+  return textsOfValue(valueIn(json) ?? new TextDecoder().decode(json), 0);
 }
 
 function textsOfValue(value: unknown, depth: number): string[] {

@@ -62,8 +62,8 @@ function sharedLength(text: Message, answer: Message): number {
 }
 
 function isStatus(span: Span, named: Message, peers: Peers): boolean {
+  if (!isSentence(named)) return true;
+  peers.haveWeight = true;
   const others = peers.of(span);
-  return (
-    !isSentence(named) || (others.length > 0 && others.every((peer) => hasSameWords(answerOf(peer), named)))
-  );
+  return others.length > 0 && others.every((peer) => hasSameWords(answerOf(peer), named));
 }

@@ -7,7 +7,8 @@
 import type { Turn } from "./chat.ts";
 import { type Exchange, instructionsOf, isRepetition } from "./exchanges.ts";
 import type { MainLine } from "./main-line.ts";
-import { hasSameWords } from "./wording.ts";
+import type { ModelCall } from "./model-calls.ts";
+import { hasSameWords, keysOf } from "./wording.ts";
 
 /** Goes back from the last turn. The turns that its history leaves out, although it has an earlier one, are abandoned. */
 export function markAbandoned(turns: readonly Turn[], hasCrashed: (line: MainLine) => boolean): void {
@@ -23,8 +24,7 @@ export function markAbandoned(turns: readonly Turn[], hasCrashed: (line: MainLin
     const previousAt = positions.get(opening.previous) ?? at;
     const isAnswered = turn.exchanges.length > 0 && closing.last.answer !== undefined && !hasCrashed(turn);
     const isAskedAgain = after !== undefined && isRepetition(opening, after.opening);
-    // The first turn has no history that could show a fork.
-    const isReplacedStart = isAskedAgain && closing.next.length === 0 && after.closing.next.length > 0;
+    const isReplacedStart = kept !== undefined && isReplacedBy(turn, kept);
     const isLeftOut =
       at > forkAt &&
       opening.previous !== undefined &&
@@ -40,6 +40,26 @@ export function markAbandoned(turns: readonly Turn[], hasCrashed: (line: MainLin
       forkAt = opening.followsDirectly ? previousAt : forkBefore(turns, at);
     }
   }
+}
+
+/** The first turn has no history that could show a fork. It is replaced if the chat begins again at once, and goes on from there alone. */
+function isReplacedBy({ opening, closing }: Turn, kept: Turn): boolean {
+  const later = kept.closing.next.at(-1);
+  if (later === undefined || closing.next.length > 0) return false;
+  if (isRepetition(opening, kept.opening)) return true;
+  const [first, again] = [opening.first, kept.opening.first];
+  const pastOf = ({ readInput }: ModelCall): string =>
+    readInput()
+      .slice(0, -1)
+      .filter(({ role }) => role !== "system")
+      .flatMap(keysOf)
+      .join();
+  return (
+    (opening.previous ?? kept.opening.previous) === undefined &&
+    instructionsOf(first) === instructionsOf(again) &&
+    pastOf(first) === pastOf(again) &&
+    !later.first.readInput().some((message) => hasSameWords(message, first.request))
+  );
 }
 
 /** Returns the position before all turns that have the same past as the one at `at`. */

@@ -32,8 +32,6 @@ export interface Turn extends MainLine {
   question: Question | undefined;
   /** The words of the messages that the user has sent just before the question. */
   readonly preface: ReadonlySet<string>;
-  /** The answer as a later history has it, if the turn has recorded no messages. */
-  keptAnswer?: Pick<Question, "message" | "layers"> | undefined;
   /** What the chat went on without. */
   abandoned?: "answer" | "turn";
 }
@@ -161,10 +159,9 @@ function questionOf(
     kept === undefined ? framed(prompt, frame) : undefined,
   ].find(isPiece);
   if (text !== undefined) return { message: userMessageOf(text), layers };
-  // A person may paste such a text too.
-  const hasContext = run.question === undefined && hasContextHeading(prompt);
-  const message = hasContext && isPiece(labelled) ? userMessageOf(labelled) : request;
-  return { message, layers, isGuess: hasContext || (hasTemplate && run.question === undefined) };
+  // A person may paste such a text too, so it stays whole.
+  const looksMade = hasTemplate || hasContextHeading(prompt);
+  return { message: request, layers, isGuess: looksMade && run.question === undefined };
 }
 
 function userMessageOf(text: string): Message {

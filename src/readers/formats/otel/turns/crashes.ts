@@ -30,6 +30,10 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
   const frameworkRoots = frameworkRootsOf(tree);
   const mayHaveAsked = askingTestOf(tree, lines);
   const outcomes = new Map<Span | undefined, Outcome>();
+  // An exception may also keep the spans that it passes from being sent. What is within them is still below the root.
+  const roots = new Map(
+    tree.spans.filter(({ parentId }) => parentId === "").map((root) => [root.traceId, root]),
+  );
   const crashes: Span[] = [];
   for (const span of tree.spans.toReversed()) {
     let outcome = outcomes.get(span);
@@ -52,7 +56,8 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
         lastFailure: own.error === undefined ? undefined : own,
         lastCause: own.error === undefined || isCancellation(own.error) ? undefined : own,
       });
-    if (outcome !== undefined) outcomes.set(span.parent, joined(outcomes.get(span.parent), outcome));
+    const above = span.parent ?? roots.get(span.traceId);
+    if (outcome !== undefined) outcomes.set(above, joined(outcomes.get(above), outcome));
   }
   return crashes;
 }

@@ -22,7 +22,7 @@ export class Cues {
   readonly #data: unknown[] = [];
 
   constructor(setting: Setting, events: readonly Event[]) {
-    this.#identities.push(setting.hasTracedModel);
+    this.#identities.push(setting.hasTracedModel, setting.isResumed);
     this.#data.push([...setting.examples]);
     for (const event of events) this.#addEvent(event, setting);
   }
@@ -93,14 +93,12 @@ export class Cues {
   }
 
   #addPurpose({ call, exchange, speaker, turn }: Purpose): void {
-    const keptAnswer = call === turn?.closing.last ? turn.keptAnswer : undefined;
     this.#identities.push(call.tool?.span, call.messageId, call.isBlank, call.isAborted);
     this.#identities.push(exchange.first.span, exchange.previous === undefined);
     this.#identities.push(speaker.agent, speaker.isSideCall);
     this.#identities.push(turn === undefined, turn?.abandoned, turn?.opening.first === call);
-    this.#data.push(call.answer?.parts, call.tokens, turn?.question?.message, keptAnswer?.message);
+    this.#data.push(call.answer?.parts, call.otherChoices, call.tokens, turn?.question?.message);
     this.#addSpans(call.answerIn);
-    this.#addSpans(keptAnswer?.layers);
     this.#addInput(call);
   }
 

@@ -9,8 +9,8 @@ import type { MemberText } from "../member-texts.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
 import { hasSameWords } from "./wording.ts";
 
-/** Replaces each envelope with the member that histories repeat. Takes the calls in the order of their starts. */
-export function openEnvelopes(calls: readonly ModelCall[]): void {
+/** Replaces each envelope with the member that histories repeat, and returns these members. Takes the calls in the order of their starts. */
+export function openEnvelopes(calls: readonly ModelCall[]): Set<string> {
   const keyOf = ({ span }: ModelCall, { path }: MemberText): string => `${span.scope} ${path}`;
   const repeated = new Set<string>();
   const envelopes = calls.filter((call, at) => {
@@ -27,6 +27,7 @@ export function openEnvelopes(calls: readonly ModelCall[]): void {
     const words = textsOf(call).find((text) => repeated.has(keyOf(call, text)));
     if (words !== undefined) call.answer = { role: "assistant", parts: words.parts };
   }
+  return repeated;
 }
 
 function textsOf({ span, answer }: ModelCall): readonly MemberText[] {

@@ -5,6 +5,7 @@
  */
 
 import type { Message, ToolCall } from "../../../message.ts";
+import { valueKeyOf } from "../../values.ts";
 import type { Span } from "../trace.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
 import { firstOf } from "./operations.ts";
@@ -38,7 +39,6 @@ interface Link {
 const instructionsLength = 48;
 const dateOrTime = /\d+(?:[-:./]\d+)+/g;
 
-const decoder = new TextDecoder();
 const keptInstructions = new WeakMap<Message, string>();
 
 export function instructionsOf({ instructions }: ModelCall): string {
@@ -153,9 +153,7 @@ export class Exchanges {
 
       const delegates = ({ name, arguments: given }: ToolCall): boolean =>
         (agent !== undefined && agent !== caller.agent && isNamed(agent, name)) ||
-        (task !== undefined &&
-          !hasSameWords(request, caller.request) &&
-          decoder.decode(given).includes(task));
+        (task !== undefined && !hasSameWords(request, caller.request) && valueKeyOf(given).includes(task));
       exchange.delegatedBy ??= caller.answer?.parts
         .filter((part) => part.kind === "call")
         .find(delegates)?.name;

@@ -1,10 +1,11 @@
 /**
  * Finds the tool calls that are a model's answer: nothing runs them, and the function around them returns their arguments, or the
- * request has demanded them.
+ * tool is a library's form for results.
  *
  * @module
  */
 
+import { textOf as textOfJson } from "../../../../core/json-view.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part, ToolCall } from "../../../message.ts";
 import { Values } from "../tool-likeness.ts";
@@ -14,8 +15,6 @@ import type { Request } from "./open-calls.ts";
 import type { SpanTree } from "./operations.ts";
 import type { Purpose } from "./outline.ts";
 import type { ToolFits } from "./tool-fits.ts";
-
-const decoder = new TextDecoder();
 
 export class Extractions {
   readonly #fits: ToolFits;
@@ -74,5 +73,5 @@ function areReturned(calls: readonly ToolCall[], around: readonly Span[]): boole
 }
 
 function asText(part: Part): Part {
-  return part.kind === "call" ? { kind: "text", text: decoder.decode(part.arguments) } : part;
+  return part.kind === "call" ? { kind: "text", text: textOfJson(part.arguments) } : part;
 }

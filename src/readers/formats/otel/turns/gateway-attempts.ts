@@ -10,13 +10,13 @@ import type { Span } from "../trace.ts";
 /** Bounds the spans between a client's call and a gateway's attempt. */
 const depthMax = 8;
 
-/** Returns the call of another service within which the span is a failed attempt. */
+/** Returns the call within which the span is a failed attempt. */
 export function clientOf(attempt: Span): Span | undefined {
   if (attempt.kind !== "llm" || !attempt.isError) return undefined;
   let above = attempt.parent;
   for (let depth = 0; above !== undefined && above.kind !== "llm" && depth < depthMax; depth += 1)
     above = above.parent;
-  return above?.kind === "llm" && above.service !== attempt.service ? above : undefined;
+  return above?.kind === "llm" ? above : undefined;
 }
 
 /** Returns the start of the last attempt of each call that has earlier ones. */

@@ -33,6 +33,8 @@ interface Input {
 
 /** A shorter answer is a label or a query. */
 const summaryLengthMin = 24;
+/** The end of a past that is told already is told again, because the spans around a call may quote it. */
+const retoldMax = 5;
 const rewritten = noticeOf("The history has this in place of an earlier message.").parts;
 
 export class Inputs {
@@ -56,7 +58,7 @@ export class Inputs {
 
   /** Is told of each question and each answer. */
   note(message: Message, transcript: Transcript): void {
-    if (transcript.speaker.isSideCall && wordsOf(message).length >= summaryLengthMin)
+    if (transcript.speaker.isSideCall && mayBeSummary(message))
       this.#sideAnswers = [...this.#sideAnswers.slice(-neighboursMax), message];
     if (transcript !== this.#chat) return;
     this.#said = [...this.#said.slice(-neighboursMax), message];
@@ -68,7 +70,7 @@ export class Inputs {
    * Adds what was said before a turn and is in no trace. Unless the call is the first thing in the turn, its instructions and
    * summaries wait for {@link addRest}: they may be made from what comes before it.
    */
-  addPast({ turn, startNs, isImmediate, helpers }: TurnStart): void {
+  addPast({ turn, startNs, isImmediate, helpers }: TurnStart, isResumed: boolean): void {
     const call = turn.opening.first;
     const place = { ...placeOf(call.layers), timeNs: startNs };
     const all = call.readInput();
@@ -81,8 +83,13 @@ export class Inputs {
     // A person may say the same again.
     const isNewByPlace = (message: Message, at: number): boolean =>
       at >= untracedFrom && isSpoken(message) && (at <= lastAnswer || turn.preface.has(wordsOf(message)));
+    const toldFrom = isResumed && this.#saidCount === 0 ? history.length - retoldMax : 0;
     let isInUntracedTurn = false;
     for (const [at, message] of this.#newMessages(input, isNewByPlace)) {
+      if (at < toldFrom && isSpoken(message)) {
+        this.#chat.remember(message);
+        continue;
+      }
       if (at > lastAnswer && hasSameWords(message, turn.question?.message)) continue;
       const isPreface = turn.preface.has(wordsOf(message));
       // Between the last answer and the question, a program puts its context.
@@ -265,6 +272,10 @@ export class Inputs {
       !history.some((each) => each !== message && each.role === "user" && contains(each, this.#firstQuestion))
     );
   }
+}
+
+export function mayBeSummary(answer: Message): boolean {
+  return wordsOf(answer).length >= summaryLengthMin;
 }
 
 /** True if the earlier requests are made from the template of the turn's own, as a framework's examples are. */

@@ -6,7 +6,7 @@
 
 import { asObject } from "../../../../core/json-values.ts";
 import type { Message } from "../../../message.ts";
-import { parseJson } from "../../values.ts";
+import { valueIn } from "../../values.ts";
 import { type Exchange, instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
 import { isStreamed, neighboursMax } from "./model-calls.ts";
 import type { Run } from "./runs.ts";
@@ -60,7 +60,7 @@ function hasArgument(answer: Message | undefined, given: Message | undefined): b
   if (given === undefined || answer === undefined) return false;
   return answer.parts.some(
     (part) =>
-      part.kind === "call" && Object.values(asObject(parseJson(part.arguments))).includes(textOf(given)),
+      part.kind === "call" && Object.values(asObject(valueIn(part.arguments))).includes(textOf(given)),
   );
 }
 

@@ -35,11 +35,13 @@ export interface ModelCall extends Operation, Surroundings {
   /** True if the span is that of a run in which no model is traced. */
   readonly isWholeRun: boolean;
   answer: Message | undefined;
+  /** The further answers of a call that was asked for several. */
+  otherChoices: readonly Message[];
   /** The application's id of the answer. */
   messageId: string | undefined;
-  readonly finish: Finish | undefined;
+  finish: Finish | undefined;
   /** True if its spans prove that the model has given nothing. */
-  readonly isBlank: boolean;
+  isBlank: boolean;
   /** True if its spans prove that it was stopped, although they have no error. */
   readonly isAborted: boolean;
   /** The spans that have the answer and its usage. */
@@ -88,6 +90,8 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     lastInput: input.at(-1),
     isWholeRun,
     answer,
+    otherChoices:
+      layers.find(({ contents }) => contents.otherChoices.length > 0)?.contents.otherChoices ?? [],
     messageId: firstOf(layers, (layer) => answerOf(layer)?.messageId),
     finish,
     isBlank: !isWholeRun && parts.length === 0 && provesBlank(operation, finish, input, tree),
@@ -206,6 +210,22 @@ function idOfSameAnswer({ answer }: ModelCall, outer: Message | undefined): stri
 /** A text that stands for the answer of such a call is the application's. */
 function wasStopped({ isBlank, finish }: ModelCall): boolean {
   return isBlank && (finish === "length" || finish === "filtered");
+}
+
+/** Of several choices, the answer is the one that a later history has, or else the first that says anything. */
+export function chooseAnswer(call: ModelCall, later: readonly ModelCall[]): void {
+  if (call.otherChoices.length === 0) return;
+  const first: Message = { role: "assistant", parts: call.answer?.parts ?? [], finish: call.finish };
+  const choices = [first, ...call.otherChoices];
+  const kept = later.map(({ readInput }) => readInput().findLast(({ role }) => role === "assistant"));
+  const chosen =
+    choices.find((choice) => kept.some((message) => sharesKey(message, choice))) ??
+    choices.find((choice) => wordsOf(choice) !== "" || hasPart(choice, "call"));
+  if (chosen === undefined || chosen === first) return;
+  call.answer = { role: "assistant", parts: chosen.parts };
+  call.finish = chosen.finish;
+  call.isBlank = false;
+  call.otherChoices = choices.filter((choice) => choice !== chosen);
 }
 
 /** Takes an answer that was not recorded from the next history that goes on after the call's input. */

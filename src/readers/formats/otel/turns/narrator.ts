@@ -36,6 +36,7 @@ interface RunningTool extends ToolRun {
 }
 
 const onBranch = { dropped: "branch" } as const;
+const asOtherChoice = { agent: "another choice", isSideCall: true, hasNoCall: true } as const;
 
 export class Narrator {
   readonly #setting: Setting;
@@ -64,7 +65,6 @@ export class Narrator {
         this.#addInput(event.purpose);
         this.#addOverdueResults(event.purpose);
         this.#addAnswer(event.purpose);
-        this.#addKeptAnswer(event.purpose);
         break;
       case "tool start":
         this.#startTool(event.operation, event.tool);
@@ -89,7 +89,7 @@ export class Narrator {
   #startTurn(start: TurnStart): void {
     const { turn, startNs: timeNs } = start;
     const { question, exchanges, abandoned } = turn;
-    if (exchanges.length > 0) this.#inputs.addPast(start);
+    if (exchanges.length > 0) this.#inputs.addPast(start, this.#setting.isResumed);
     if (question === undefined) return;
     this.#chat.add(shownRequest(question.message), {
       ...placeOf(question.layers),
@@ -171,6 +171,7 @@ export class Narrator {
         ...place,
         ...defined({ messageId: call.messageId }),
         tokens,
+        ...(call.otherChoices.length > 0 && { finish: call.finish }),
         ...(isEmpty && { finish: call.finish ?? "empty" }),
         ...(hasNoCall && { hasNoCall }),
         ...(turn?.opening.first === call && call.lastInput === undefined && { opensTurn: true }),
@@ -187,25 +188,12 @@ export class Narrator {
       );
     }
     this.#narration.lastRequests.set(exchange.first.span, requests);
-    for (const choice of call.span.contents.otherChoices)
-      this.#narration.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
+    for (const choice of call.otherChoices)
+      this.#narration.messages.push({ ...choice, ...place, ...asOtherChoice });
     if (answer !== undefined) this.#inputs.note(answer, transcript);
     if (!hasPart(answer, "call")) return;
     const callers = new Set([transcript, ...(this.#narration.callers.get(call.tool?.span) ?? [])]);
     this.#narration.callers.set(call.tool?.span, [...callers].slice(0, neighboursMax));
-  }
-
-  /** The words are in the entry of a later call. They are a message of their own, so that each call keeps its address. */
-  #addKeptAnswer({ call, turn }: Purpose): void {
-    if (turn?.keptAnswer === undefined || call !== turn.closing.last) return;
-    const { message, layers } = turn.keptAnswer;
-    this.#chat.add(message, {
-      ...placeOf(layers),
-      timeNs: endOf(call.span).timeNs,
-      fromHistory: "turn",
-      hasNoCall: true,
-    });
-    this.#inputs.note(message, this.#chat);
   }
 
   /** Adds the call, unless a model has asked for it. */

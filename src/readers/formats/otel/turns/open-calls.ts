@@ -6,6 +6,7 @@
  */
 
 import type { ToolCall, ToolResult } from "../../../message.ts";
+import { valueKeyOf } from "../../values.ts";
 import { plainNameOf, Values } from "../tool-likeness.ts";
 
 export interface Request {
@@ -32,10 +33,9 @@ export interface CallKeys {
 const latestKey = "latest";
 /** Bounds the comparisons for one key. */
 const candidatesMax = 8;
-const decoder = new TextDecoder();
 
 export function callKeysOf({ id, name, arguments: given }: ToolCall): CallKeys {
-  return { id: idKeyOf(id), name: nameKeyOf(name), arguments: `arguments ${decoder.decode(given)}` };
+  return { id: idKeyOf(id), name: nameKeyOf(name), arguments: `arguments ${valueKeyOf(given)}` };
 }
 
 /** `id` stands in for a missing one. */

@@ -37,6 +37,7 @@ export interface Surroundings {
   readonly agent?: Span | undefined;
 }
 
+export const unexplained = "The call failed.";
 const helperKinds: ReadonlySet<string> = new Set(["guardrail", "evaluator", "retriever", "reranker"]);
 
 export class SpanTree {
@@ -125,7 +126,7 @@ export function errorOf(layers: readonly Span[]): string {
   const told = layers
     .flatMap(({ contents }) => contents.failures)
     .map(({ message }) => message.split("Traceback (most recent call last)", 1)[0]);
-  return told.find(Boolean) ?? firstOf(layers, ({ contents }) => contents.errorType) ?? "The call failed.";
+  return told.find(Boolean) ?? firstOf(layers, ({ contents }) => contents.errorType) ?? unexplained;
 }
 
 export function firstOf<Item, Fact>(

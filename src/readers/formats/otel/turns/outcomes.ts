@@ -6,6 +6,7 @@
 
 import { asObject } from "../../../../core/json-values.ts";
 import type { Json } from "../../../../core/json-view.ts";
+import { unquoted } from "../../../../core/payload.ts";
 import { sameBytes } from "../../../../core/same-bytes.ts";
 import {
   dataPart,
@@ -18,11 +19,20 @@ import {
 } from "../../../message.ts";
 import { aliasOf } from "../../../model-names.ts";
 import { shownResultOf } from "../../parts.ts";
-import { parseJson } from "../../values.ts";
+import { valueIn } from "../../values.ts";
 import { decoded } from "../attributes.ts";
 import { idOf } from "../calls.ts";
 import { answerOf } from "./model-calls.ts";
-import { endOf, finishOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
+import {
+  endOf,
+  finishOf,
+  firstOf,
+  type Operation,
+  type Place,
+  placeOf,
+  tokensOf,
+  unexplained,
+} from "./operations.ts";
 import { embeddingText, notRecorded, textOf } from "./wording.ts";
 
 export interface ToolRun {
@@ -76,13 +86,16 @@ export function toolRunOf(operation: Operation): ToolRun {
   const state = firstOf(layers, ({ contents }) => contents.toolState);
   if (state === "waiting") return { call, result: undefined, hasValue: false };
   const error = state === undefined ? operation.error : undefined;
-  // ADK gives only a code, and has the error in the result.
-  const value = error === undefined || error === span.contents.errorType ? outputOf(operation) : error;
+  // A span may give only a code or a mark, and have the error in the result.
+  const value = [undefined, span.contents.errorType, unexplained].includes(error)
+    ? outputOf(operation)
+    : error;
+  const output = value ?? error ?? notRecorded;
   const result: ToolResult = {
     kind: "result",
     callId: id,
     name,
-    ...(value instanceof Uint8Array ? { value } : shownResultOf(value ?? error ?? notRecorded)),
+    ...(value instanceof Uint8Array ? { value } : shownResultOf(decoded(output), output)),
     isError: error !== undefined,
     ...(state === "rejected" && { isRejected: true }),
   };
@@ -97,8 +110,8 @@ function encoded(value: unknown): Json {
 /** A reviewer or a hook may change an argument. A framework only adds defaults and converts types. */
 export function changedArgumentsOf(asked: ToolCall, ran: ToolCall): Part[] {
   if (sameBytes(asked.arguments, ran.arguments)) return [];
-  const wanted = Object.entries(asObject(parseJson(asked.arguments)));
-  const given = parseJson(ran.arguments);
+  const wanted = Object.entries(asObject(valueIn(asked.arguments)));
+  const given = valueIn(ran.arguments);
   // OpenInference records an only argument without its name. A text with brackets may be all arguments, printed.
   const isBare = wanted.length === 1 && typeof given === "string" && !/[([{=]/.test(given);
   const isChanged = wanted.some(([name, value]) => {
@@ -127,7 +140,7 @@ function documentParts(document: unknown): Part[] {
   const { page_content, pageContent, content = page_content ?? pageContent, ...details } = asObject(document);
   if (content === undefined) return [dataPart("document", document)];
   const telling = Object.entries(details).filter(([, value]) => !isBlank(value));
-  return [dataPart("document", content), ...telling.map(([name, value]) => dataPart(name, decoded(value)))];
+  return [dataPart("document", content), ...telling.map(([name, value]) => dataPart(name, unquoted(value)))];
 }
 
 function isBlank(detail: unknown): boolean {

@@ -9,13 +9,13 @@ import type { Span } from "../trace.ts";
 import { askedToolsOf, completeFromTools } from "./asked-tools.ts";
 import { type Turn, turnsOf } from "./chat.ts";
 import { crashesOf } from "./crashes.ts";
-import { withEarlyEnds } from "./early-ends.ts";
 import { openEnvelopes } from "./envelopes.ts";
 import { type Exchange, Exchanges, isNamed, usesTools } from "./exchanges.ts";
 import { type MainLine, mainLinesOf } from "./main-line.ts";
 import {
   type CallsBelow,
   callsBelowSpans,
+  chooseAnswer,
   completeFromAncestors,
   completeFromHistory,
   type ModelCall,
@@ -29,7 +29,6 @@ import { runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
 import { titleCallsOf } from "./title-calls.ts";
 import type { Speaker } from "./transcript.ts";
-import { completeUnrecordedTurns } from "./unrecorded-turns.ts";
 import { hasSameWords } from "./wording.ts";
 
 export interface Purpose {
@@ -48,10 +47,14 @@ export interface Outline {
   /** The runs of subagents and plain functions that a model has called as tools, and that have no span of a tool. */
   readonly delegations: readonly Operation[];
   readonly crashes: readonly Span[];
+  /** The members in which senders have wrapped the words of models. */
+  readonly envelopeMembers: ReadonlySet<string>;
   /** True if the spans do not show which calls are the chat. */
   readonly isGuess: boolean;
   /** True if the spans do not show which words of a prompt are the user's. */
   readonly hasGuessedQuestion: boolean;
+  /** True if the choice of a question or an answer rests on how its function was called in other turns. */
+  readonly weighsPeers: boolean;
 }
 
 /** Yields after each piece of work that grows with the history. */
@@ -62,11 +65,11 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     if (operation.span.kind === "llm") traced.push(modelCallOf(operation, tree));
     yield;
   }
-  openEnvelopes(traced);
+  const envelopeMembers = openEnvelopes(traced);
   const below = callsBelowSpans(tree, traced);
   completeFromAncestors(tree, below);
   const queries = queriesOf(tree.operations);
-  const { runs, guessedTraces } = runsBySpan(tree, below, queries);
+  const { runs, guessedTraces, weighsPeers } = runsBySpan(tree, below, queries);
   const exchanges = yield* exchangesOf(
     [...traced, ...wholeRunCalls(tree, runs, traced)].toSorted(byStart),
     askedToolsOf(tree, traced),
@@ -87,14 +90,12 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   const crashedTraces = new Set(crashes.map(({ traceId }) => traceId));
   const hasCrashed = ({ run, closing: { last } }: MainLine): boolean =>
     last.error !== undefined || run.span?.isError === true || crashedTraces.has(last.span.traceId);
-  const chat = turnsOf(
+  const turns = turnsOf(
     lines.filter((line) => !side.lines.has(line)),
     queries,
     hasCrashed,
   );
 
-  const turns = withEarlyEnds(chat, exchanges);
-  completeUnrecordedTurns(chat);
   const turnOf = new Map(turns.flatMap((turn) => turn.exchanges.map((exchange) => [exchange, turn])));
   const purposes = exchanges.flatMap((exchange) => {
     const turn = turnOf.get(exchange);
@@ -108,8 +109,10 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     purposes: purposes.toSorted((a, b) => byStart(a.call, b.call)),
     delegations: [...subagents, ...plainToolsOf(exchanges, tree, subagents)],
     crashes,
-    isGuess: side.isGuess || chat.some(({ run }) => run.mayBeSession === true),
-    hasGuessedQuestion: chat.some(
+    envelopeMembers,
+    isGuess: side.isGuess,
+    weighsPeers,
+    hasGuessedQuestion: turns.some(
       ({ question, run, opening }) =>
         question?.isGuess === true ||
         (guessedTraces.has(opening.first.span.traceId) &&
@@ -128,7 +131,9 @@ function* exchangesOf(
   for (const own of Map.groupBy(calls, ({ tool, helper }) => helper ?? tool).values()) {
     const exchanges = new Exchanges();
     for (const [at, call] of own.entries()) {
-      completeFromHistory(call, own.slice(at + 1, at + 1 + neighboursMax));
+      const later = own.slice(at + 1, at + 1 + neighboursMax);
+      chooseAnswer(call, later);
+      completeFromHistory(call, later);
       completeFromTools(call, askedTools.get(call));
       yield exchanges.add(call);
     }
@@ -165,7 +170,7 @@ function queriesOf(operations: readonly Operation[]): Map<string, string> {
 /** Outside the chat, a subagent is what a tool runs, or what runs tools itself. Anything else is a side call. */
 function speakerOf(exchange: Exchange, below: ReadonlyMap<Span, CallsBelow>): Speaker {
   const { helper, tool } = exchange.first;
-  if (helper !== undefined) return { agent: helper.name || helper.kind, isSideCall: true };
+  if (helper !== undefined) return { agent: labelOf(helper) || helper.kind, isSideCall: true };
   const caller = tool?.span.tool ?? exchange.delegatedBy;
   if (caller !== undefined) return { agent: caller };
   const agent = nameOf(exchange, below) || "model";
@@ -185,9 +190,14 @@ function nameOf({ first, calls }: Exchange, below: ReadonlyMap<Span, CallsBelow>
     span = span.parent
   )
     own.push(span);
-  return (
-    firstOf(own, ({ kind, agentName }) => (kind === "agent" ? agentName : undefined)) ??
-    // Logfire names a span by the template of its message.
-    (own.at(-1) ?? first.span).name.replace(/ (?:with|from) \{.*/s, "")
-  );
+  // The layer that counts may be that of a gateway.
+  const outermost = first.layers.find(({ parent }) => !first.layers.some((layer) => layer === parent));
+  const named =
+    own.at(-1) ?? first.layers.find(({ service }) => service === outermost?.service) ?? first.span;
+  return firstOf(own, ({ kind, agentName }) => (kind === "agent" ? agentName : undefined)) ?? labelOf(named);
+}
+
+/** Logfire names a span by the template of its message. */
+function labelOf({ name }: Span): string {
+  return name.replace(/(?::| with| from)? \{.*/s, "");
 }

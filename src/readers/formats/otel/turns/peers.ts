@@ -10,6 +10,8 @@ import type { Span } from "../trace.ts";
 const peersMax = 3;
 
 export class Peers {
+  /** Set once a choice may have been another one with other peers. */
+  haveWeight = false;
   readonly #byName: ReadonlyMap<string, readonly Span[]>;
   readonly #positions = new Map<Span, number>();
 

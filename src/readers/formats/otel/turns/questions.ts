@@ -114,6 +114,8 @@ export class Questions {
       const isScript =
         others.filter(({ isWhole }) => isWhole).length > 1 || texts.some((text) => opensChat(text, calls));
       const possible = isScript ? [] : others;
+      const isOnlyRequest = named === undefined && possible.length === 1 && possible[0]?.isWhole === true;
+      if (possible.length > 0 && !isOnlyRequest) this.#peers.haveWeight = true;
       if (named === undefined) return possible;
       const weighed = this.#weighed(span, ownText ?? { ...named, path: "", isListed: false }, calls);
       // The last of a list of messages needs no name.

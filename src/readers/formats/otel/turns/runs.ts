@@ -6,8 +6,8 @@
  */
 
 import type { Message } from "../../../message.ts";
+import { voltAgentScope } from "../scoped-names.ts";
 import type { Span } from "../trace.ts";
-import { voltAgentScope } from "../voltagent.ts";
 import { foundAnswerOf } from "./answers.ts";
 import type { Exchange } from "./exchanges.ts";
 import { type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
@@ -29,8 +29,8 @@ export interface Run {
   answer?: Stated | undefined;
   /** Those that begin within it, outside its tools and helpers. */
   readonly exchanges: Exchange[];
-  /** True if a further request comes after a pause, as a person's does, and nothing else tells who has made it. */
-  mayBeSession?: boolean;
+  /** True for a part of a span that names only its first request, so that the program may have made the others. */
+  readonly mayBeOneTurn?: boolean;
 }
 
 const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
@@ -40,7 +40,7 @@ export function runsBySpan(
   tree: SpanTree,
   below: ReadonlyMap<Span, CallsBelow>,
   queries: ReadonlyMap<string, string>,
-): { runs: Map<Span, Run>; guessedTraces: Set<string> } {
+): { runs: Map<Span, Run>; guessedTraces: Set<string>; weighsPeers: boolean } {
   const runs = new Map<Span, Run>();
   const guessedTraces = new Set<string>();
   const peers = new Peers(tree.spans);
@@ -68,7 +68,7 @@ export function runsBySpan(
     if (answer !== undefined && wordsOf(answer) !== "") run.answer = { message: answer, span };
     runs.set(span, run);
   }
-  return { runs, guessedTraces };
+  return { runs, guessedTraces, weighsPeers: peers.haveWeight };
 }
 
 /** If a run ends before its model has recorded any input, only the guardrail has seen the question. */

@@ -16,9 +16,11 @@ export interface Setting {
   readonly examples: ReadonlySet<string>;
   readonly toolsWithModel: ReadonlySet<Operation | undefined>;
   readonly hasTracedModel: boolean;
+  /** True if the turns before the first one have been told by an earlier reading. */
+  readonly isResumed: boolean;
 }
 
-export function settingOf({ tree, turns, purposes }: Outline): Setting {
+export function settingOf({ tree, turns, purposes }: Outline, isResumed: boolean): Setting {
   const fits = new ToolFits(tree);
   return {
     fits,
@@ -26,5 +28,6 @@ export function settingOf({ tree, turns, purposes }: Outline): Setting {
     examples: examplesOf(turns),
     toolsWithModel: new Set(purposes.map(({ call }) => call.tool)),
     hasTracedModel: purposes.some(({ call }) => !call.isWholeRun),
+    isResumed,
   };
 }

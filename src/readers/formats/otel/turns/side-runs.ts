@@ -31,11 +31,8 @@ function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLi
   const chat = chatOf(lines, continued);
   const chatByTrace = Map.groupBy(chat, traceOf);
   const chatRoots = new Set([...chat].map(rootNameOf));
-  const chatEntries = new Set([...chat].map(entryNameOf));
   const side = new Set<MainLine>();
   const open: MainLine[] = [];
-  /** Only the history, which goes on without them, speaks against these. */
-  const unrelated: MainLine[] = [];
   let later: MainLine | undefined;
   for (const [at, line] of [...lines.entries()].toReversed()) {
     if (chat.has(line)) {
@@ -47,24 +44,17 @@ function besideHistory(lines: readonly MainLine[], continued: ReadonlySet<MainLi
     if (inTrace === undefined && rootNameOf(line) !== undefined && chatRoots.has(rootNameOf(line))) continue;
     const { first, last, previous } = line.opening;
     const isSkipped = (later?.opening.previous?.first.startNs ?? first.startNs) < first.startNs;
-    const isCrashedTurn = last.error !== undefined && previous !== undefined;
     const isAboutChat = neighboursOf(lines, at).some(
       (other) => chat.has(other) && (isAbout(line, other) || isDuring(line, other)),
     );
     const isWithinTurn = inTrace !== undefined && !isNextTurn(line, inTrace);
     if (isWithinTurn || (previous === undefined && isAboutChat)) side.add(line);
-    else if (!isSkipped || isCrashedTurn) open.push(line);
-    else if (previous !== undefined) side.add(line);
-    else if (entryNameOf(line) !== undefined && chatEntries.has(entryNameOf(line))) open.push(line);
-    else unrelated.push(line);
+    else if (isSkipped && previous !== undefined && last.error === undefined) side.add(line);
+    else open.push(line);
   }
   const templates = new Set([...side].map(({ opening }) => templateOf(opening)));
-  const isGuess = unrelated.some(
-    ({ opening }) => !templates.has(templateOf(opening)) && wordsOf(opening.first.request).endsWith("?"),
-  );
-  for (const { opening } of unrelated) templates.add(templateOf(opening));
-  for (const line of [...open, ...unrelated]) if (templates.has(templateOf(line.opening))) side.add(line);
-  return { lines: side, isGuess };
+  for (const line of open) if (templates.has(templateOf(line.opening))) side.add(line);
+  return { lines: side, isGuess: false };
 }
 
 /** Where one trace has several turns whose instructions change, as with documents in them, only the history tells the next. */
@@ -105,9 +95,7 @@ function besideEachOther(lines: readonly MainLine[]): SideRuns {
     const main = group.find(({ closing }) => closing === likeliest);
     if (main === undefined) continue;
     const others = group.filter((line) => line !== main);
-    const related = others.filter(
-      (line) => isAbout(line, main) || isAbout(main, line) || isDuring(line, main),
-    );
+    const related = others.filter((line) => helps(line, main) || isDuring(line, main));
     if (related.length === 0) continue;
     for (const line of others) if (related.includes(line) || traceOf(line) === traceOf(main)) side.add(line);
     isGuess ||= !others.every((line) => isAbout(line, main)) && !usesTools(main.closing);
@@ -136,6 +124,16 @@ function isPeer(one: MainLine, other: MainLine): boolean {
   return (
     (isWithinRequest(one) && isWithinRequest(other)) ||
     instructionsOf(one.opening.first) === instructionsOf(other.opening.first)
+  );
+}
+
+/** In another trace, a person may quote an earlier message. A helper gets the bare question, or also its answer. */
+function helps(line: MainLine, main: MainLine): boolean {
+  if (traceOf(line) === traceOf(main)) return isAbout(line, main) || isAbout(main, line);
+  const [{ request }, question] = [line.opening.first, main.opening.first.request];
+  return (
+    hasSameWords(request, question) ||
+    (quotes(request, question) && quotes(request, main.closing.last.answer))
   );
 }
 
@@ -171,11 +169,4 @@ function traceOf({ run, opening }: MainLine): string {
 /** Frameworks give the spans of all their agents one name, so only that of a trace's own function counts. */
 function rootNameOf({ run: { span } }: MainLine): string | undefined {
   return span?.kind === "agent" || span?.parent !== undefined ? undefined : span?.name;
-}
-
-/** Returns the name of the root around a run, such as a web request, with that of its agent. */
-function entryNameOf({ run, opening }: MainLine): string | undefined {
-  const root = run.span?.parent ?? run.span ?? opening.first.span.parent;
-  if (root?.parentId !== "" || (root.kind === "agent" && root.agentName === undefined)) return undefined;
-  return `${root.name} ${root.agentName}`;
 }

@@ -6,11 +6,11 @@
 
 import type { Message } from "../../../message.ts";
 import type { Span } from "../trace.ts";
-import { type Exchange, instructionsOf, usesTools } from "./exchanges.ts";
+import { type Exchange, usesTools } from "./exchanges.ts";
 import { isStreamed, type ModelCall, neighboursMax } from "./model-calls.ts";
 import { firstOf } from "./operations.ts";
 import type { Run } from "./runs.ts";
-import { hasPart, hasSameWords, isSentence, textOf, wordsOf } from "./wording.ts";
+import { hasPart, hasSameWords, textOf, wordsOf } from "./wording.ts";
 
 const titleWord = /\b(?:title|titel|titre|t[ií]tulo|titolo)\b|заголов|标题|標題|タイトル|제목/i;
 const chatWord = /\b(?:chat|conversa|message|thread|dialog)|чат|对话|對話|会話|대화/i;
@@ -41,32 +41,20 @@ export function titleCallsOf(exchanges: readonly Exchange[], runs: ReadonlyMap<S
 }
 
 function isTitleOf({ first: call }: Exchange, { first: chat, last }: Exchange): boolean {
-  if (isStreamed(call) && !isStreamed(chat)) return false;
-  const isBare = hasSameWords(call.request, chat.request);
-  if (isBare && instructionsOf(call) === instructionsOf(chat)) return false;
-  const [asked, chatSigns] = [titleSignsIn(call.instructions), titleSignsIn(chat.instructions)];
-  // A prompt without the question must say plainly what it is for, within the request of the chat's call.
-  if (!hasQuestionOf(call, chat))
-    return (
-      call.span.traceId === chat.span.traceId &&
-      Math.max(asked, titleSignsIn(call.request)) === 2 &&
-      Math.max(chatSigns, titleSignsIn(chat.request)) === 0
-    );
-  if (asked === 2 && chatSigns < 2) return true;
-  // Without that, the call may be a further turn, or the user's own words may be about titles.
+  if ((isStreamed(call) && !isStreamed(chat)) || asksForTitle(chat.instructions)) return false;
+  const hasQuestion = hasQuestionOf(call, chat);
+  if (hasQuestion && asksForTitle(call.instructions)) return true;
   const followsAtOnce = call.startNs - last.span.endNs < pauseNs && chat.startNs - call.span.endNs < pauseNs;
-  if (!followsAtOnce) return false;
-  const signs = Math.max(asked, titleSignsIn(chat.request) > 0 ? 0 : titleSignsIn(call.request));
   return (
-    signs > chatSigns &&
-    (signs === 2 || isStreamed(chat) || last.answer === undefined || isSentence(last.answer))
+    (hasQuestion ? followsAtOnce : call.span.traceId === chat.span.traceId) &&
+    [call.instructions, call.request].some(asksForTitle) &&
+    !asksForTitle(chat.request)
   );
 }
 
-/** Returns 1 for a text that begins with words about a title, and 2 if they are about a chat too. */
-function titleSignsIn(message: Message | undefined): number {
+function asksForTitle(message: Message | undefined): boolean {
   const purpose = message === undefined ? "" : textOf(message).slice(0, purposeLength);
-  return titleWord.test(purpose) ? 1 + Number(chatWord.test(purpose)) : 0;
+  return titleWord.test(purpose) && chatWord.test(purpose);
 }
 
 function mayBeTitle(answer: Message | undefined): boolean {

@@ -1,6 +1,6 @@
 /**
  * Decides which request of a model the span of a tool has run: by its place after the request, by its arguments, and among equals
- * by its name. A span with another name and another result is a call of its own.
+ * by its name. A span with another name is a call of its own, unless the model has got its result.
  *
  * @module
  */
@@ -34,7 +34,7 @@ interface Fit<Chosen> {
 }
 
 /** What a span and a request have in common, from the least to the most. Finer signs add less than the next step. */
-const ranks = { none: 0, place: 1, relatedName: 2, values: 4, name: 8, both: 16, id: Infinity } as const;
+const ranks = { none: 0, relatedName: 2, values: 4, name: 8, both: 16, id: Infinity } as const;
 
 export class ToolFits {
   /** By the span of a model or a tool, the next tool at the same place, unless a model is called before it. */
@@ -88,7 +88,7 @@ export class ToolFits {
   /** True if a span after a model's call fits one of the tool calls in its answer. */
   runsAny(model: Operation, calls: readonly ToolCall[]): boolean {
     const candidates = calls.slice(0, neighboursMax).map((call) => ({ request: requestOf(call, "", 0) }));
-    return this.#runsAfter(model).some((run) => (bestFitOf(run, candidates)?.rank ?? 0) > ranks.place);
+    return this.#runsAfter(model).some((run) => (bestFitOf(run, candidates)?.rank ?? 0) > ranks.none);
   }
 
   /** Yields the tools that may take a request from the operation, or run one of its own. */
@@ -129,7 +129,7 @@ function bestFitOf<Chosen extends Candidate>(
 /** A span that is not between the request and its result needs the name. */
 function leastRankFor({ request, isBegun }: Candidate): number {
   if (isBegun === true) return ranks.both;
-  return request.isPassed === true || request.resultAt !== undefined ? ranks.name : ranks.place;
+  return request.isPassed === true || request.resultAt !== undefined ? ranks.name : ranks.relatedName;
 }
 
 function rankOf(run: TracedRun, request: Request): number {
@@ -137,25 +137,20 @@ function rankOf(run: TracedRun, request: Request): number {
   const [name, values] = [nameLikenessOf(run, request), valueLikenessOf(run, request)];
   if (name > 0 && values > 0) return ranks.both + (name === 1 ? ranks.values : name) + values;
   if (name === 1) return ranks.name;
-  if (name === 0 && gotOtherResult(request, run)) return ranks.none;
-  if (values > 0 && !request.values.isEmpty) return ranks.values + values;
-  if (name > 0) return ranks.relatedName + name;
-  return values > 0 || (run.values === undefined && (!run.hasValue || run.result?.isError === true))
-    ? ranks.place
-    : ranks.none;
+  if (name === 0) return values > 0 && gotResultOf(request, run) ? ranks.values + values : ranks.none;
+  return ranks.relatedName + name;
 }
 
-/** True if the model's next input has a result for the request, and that is not the span's. */
-function gotOtherResult({ call }: Request, { result, hasValue, nextCall }: TracedRun): boolean {
-  if (result === undefined || !hasValue || result.isError) return false;
+/** True if the model's next input has the span's result for the request. */
+function gotResultOf({ call }: Request, { result, hasValue, nextCall }: TracedRun): boolean {
+  if (result === undefined || !hasValue) return false;
   const input = nextCall?.contents.input.messages ?? [];
   const results = input
     .slice(input.findLastIndex(({ role }) => role === "assistant") + 1)
     .flatMap(({ parts }) => parts.filter((part) => part.kind === "result"));
   const mayBeOwn = ({ callId, name = "" }: ToolResult): boolean =>
     callId === "" ? name === "" || name === call.name : callId === call.id;
-  const own = results.filter(mayBeOwn);
-  return own.length > 0 && !own.some(({ value }) => beginAlike(value, result.value));
+  return results.filter(mayBeOwn).some(({ value }) => beginAlike(value, result.value));
 }
 
 /** Returns 1 for the same name, the share of the shorter in a related one, and otherwise 0. */

@@ -7,6 +7,7 @@
 
 import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part, ToolCall, ToolResult } from "../../../message.ts";
+import { valueKeyOf } from "../../values.ts";
 import { Instructions } from "./instructions.ts";
 import { OpenCalls, type Request, requestOf } from "./open-calls.ts";
 import type { Place } from "./operations.ts";
@@ -161,5 +162,5 @@ export class Transcript {
 }
 
 function resultKeyOf({ callId, value }: ToolResult): string {
-  return callId === "" ? `value ${value.toBase64()}` : `id ${callId}`;
+  return callId === "" ? `value ${valueKeyOf(value)}` : `id ${callId}`;
 }

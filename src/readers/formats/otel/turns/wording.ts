@@ -5,7 +5,7 @@
  */
 
 import type { Message, Part } from "../../../message.ts";
-import { contentKeyOf } from "../../history-order.ts";
+import { newContentKey } from "../../history-order.ts";
 
 export const embeddingText = "Embedding";
 export const silentTraceText = "A trace without messages";
@@ -119,10 +119,10 @@ function newKeysOf(message: Message): string[] {
   const calls = parts.filter((part) => part.kind === "call");
   const keys = [
     ...calls.flatMap(({ id }) => (id === "" ? [] : callKeyOf(id))),
-    ...calls.map((call) => contentKeyOf({ role: "", parts: [{ ...call, id: "" }] })),
+    ...calls.map((call) => newContentKey({ role: "", parts: [{ ...call, id: "" }] })),
     ...(wordsOf(message) === "" ? [] : [`${role === "summary" ? "user" : role} ${wordsOf(message)}`]),
   ];
-  return keys.length > 0 || parts.length === 0 ? keys : [contentKeyOf(message)];
+  return keys.length > 0 || parts.length === 0 ? keys : [newContentKey(message)];
 }
 
 /** Is among the keys of the message that has the tool call. */
