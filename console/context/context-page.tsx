@@ -52,12 +52,14 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const hasSpoken = useRef(false);
   hasSpoken.current ||= transcript.state?.messages.some(({ role }) => role !== "notice") === true;
   const isSilent = wanted.view === "" && format !== "otel" && transcript.state && !hasSpoken.current;
-  const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
+  // The note may have been begun while the server was being asked.
+  const keepsNote = wanted.view === "" && hasDraft();
+  const [shape, chat] = isSilent || keepsNote ? [] : [fitting, transcript.state];
   const hasSpans = useMemo(
     () => known === "trace" || (transcript.state !== undefined && hasMoreSpans(transcript.state, wanted.key)),
     [known, feed, transcript.state === undefined],
   );
-  useLayoutEffect(() => (hasSpans ? onSpans() : undefined), [hasSpans, feed]);
+  useLayoutEffect(() => (hasSpans && !keepsNote ? onSpans() : undefined), [hasSpans, keepsNote, feed]);
   const isChat = shape === "conversation";
   useFollowing(feed, !isChat && !isUndecided, () => {
     const isNow = isBusy() || isScrolled.current();

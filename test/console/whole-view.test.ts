@@ -169,11 +169,23 @@ describe.skipIf(lacksChromium)("the console keeps its view (needs Chromium)", ()
     await using tab = await open(chatOf("becomes/1"));
     const { page } = tab;
     await page.getByText("Append a note").click();
+    // The page asks whether the grown context is a conversation before the note is typed, and hears it afterwards.
+    const [asked, typed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await page.route(/\/ReadConversation$/, async (route) => {
+      asked.resolve();
+      await typed.promise;
+      await route.continue();
+    });
+    await client.append("becomes/1", "note", "Going on");
+    await asked.promise;
     await page.getByLabel("Note", { exact: true }).fill("Half a thought");
-    await client.appendBatch("becomes/1", [said("Hello"), said("Anybody?")]);
-    await page.getByText("Anybody?").waitFor();
-    // The page asks twice a second whether a context that has grown is a conversation.
-    await page.waitForTimeout(2000);
+    await client.appendBatch(
+      "becomes/1",
+      ["Hello", "Are you there?", "Anybody?"].map((text) => said(text)),
+    );
+    typed.resolve();
+    await page.getByRole("link", { name: "Show as conversation" }).or(page.locator(".chat")).waitFor();
+    expect(await page.locator(".chat").count()).toBe(0);
     expect(await page.getByLabel("Note", { exact: true }).inputValue()).toBe("Half a thought");
   });
 });
