@@ -10,6 +10,7 @@ import { inLanes } from "../../system/in-lanes.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import type { Delivered, LateRecords, Written } from "../../answers/erasure/late/late-records.ts";
 import { listingsOf } from "./layout.ts";
+import type { ListedTraces } from "./listed-traces.ts";
 import type { Destination, Item } from "../../core/telemetry-destination.ts";
 import { isStoredInOtherForm } from "./other-form.ts";
 import type { Outcome } from "./outcome.ts";
@@ -25,6 +26,7 @@ const graceMs = 60_000;
 interface DeliveryParts {
   readonly ledger: LedgerApi;
   readonly late: LateRecords;
+  readonly listed: ListedTraces;
   /** The token of an exporter may only append. */
   readonly unguarded: Pick<LedgerApi, "get">;
 }
@@ -40,7 +42,7 @@ interface Target {
  */
 export async function deliver(
   all: readonly Destination[],
-  { ledger, late, unguarded }: DeliveryParts,
+  { ledger, late, listed, unguarded }: DeliveryParts,
   outcome: Outcome,
   signal: AbortSignal,
 ): Promise<void> {
@@ -53,13 +55,15 @@ export async function deliver(
   const slowed = new SerialQueue();
   let overQuota: LedgerError | undefined;
   const overdue = afterGrace(signal);
+  const noteListed = listed.begin();
   const settle = await late.begin(overdue);
   const kept = await fill(all, signal);
   if (reached.size === 0 && overQuota !== undefined) throw overQuota;
   const stored = kept
     .filter(({ contextId }) => reached.has(contextId))
     .map((each) => ({ ...each, items: each.items.filter((item) => !listedElsewhere.has(item)) }));
-  await fill(listingsOf(stored), overdue);
+  await fill(listingsOf(stored.filter((trace) => !listed.has(trace))), overdue);
+  noteListed(stored, reached);
   await settle(kept);
   if (signal.aborted) throw abortError(signal);
 

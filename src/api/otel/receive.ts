@@ -28,6 +28,7 @@ import { fromProtobuf } from "./from-protobuf.ts";
 import { secretsHeader } from "./import-headers.ts";
 import { LateRecords } from "../../answers/erasure/late/late-records.ts";
 import { layOut, listsOf } from "./layout.ts";
+import { ListedTraces } from "./listed-traces.ts";
 import type { Destination } from "../../core/telemetry-destination.ts";
 import type { Message, Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
@@ -50,6 +51,7 @@ export function createReceiver(
   );
   const losses = new LossLog(log);
   const late = new LateRecords(parts);
+  const listed = new ListedTraces(parts.ledger);
   const projects = new Projects(parts.ledger);
   const threads = new RedactionThreads();
   return async (request, path, pass) => {
@@ -91,7 +93,7 @@ export function createReceiver(
       using _ = parts.onDelivery?.();
       await deliver(
         prepared,
-        { ledger: pass.ledger, late, unguarded: parts.ledger },
+        { ledger: pass.ledger, late, listed, unguarded: parts.ledger },
         outcome,
         request.signal,
       ).catch((error: unknown) => {

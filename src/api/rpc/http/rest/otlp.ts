@@ -48,8 +48,10 @@ export function lazyReceiver(
 ): Receiver {
   let receiver: Receiver | undefined;
   return async (request, path, pass) => {
-    const { createReceiver } = await import("../../../otel/receive.ts");
-    receiver ??= createReceiver(requestMib, log, parts, keepsSecrets);
+    if (receiver === undefined) {
+      const { createReceiver } = await import("../../../otel/receive.ts");
+      receiver ??= createReceiver(requestMib, log, parts, keepsSecrets);
+    }
     return await receiver(request, path, pass);
   };
 }
