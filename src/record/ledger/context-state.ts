@@ -65,6 +65,8 @@ export class ContextState {
   pins = 0;
   /** True if the context was appended to since the table last considered evicting it. */
   wasUsed = false;
+  /** The table's count of moves when the context last went to its young end. */
+  movedAt = 0;
 
   constructor(
     readonly id: string,
@@ -139,6 +141,8 @@ export class ContextState {
 
 /** Room is made for this many contexts at once: finding the oldest key of a Map steps over all that were deleted before it. */
 const readsPerEviction = 256;
+/** A context among so many youngest ones stays in its place. Each move leaves a deleted key, over which its next look-up steps. */
+const youngContexts = 1024;
 
 /**
  * The contexts this process has touched, at most `contextsCachedMax` beside those in use. There is
@@ -151,6 +155,7 @@ export class ContextTable {
   readonly #states = new Map<string, ContextState>();
   readonly #loading = new ChurnMap<string, Promise<ContextState>>();
   #reads = 0;
+  #moves = 0;
 
   /** Set before the first context is read. */
   sharing: Sharing | undefined;
@@ -214,8 +219,10 @@ export class ContextTable {
     const state = this.#states.get(contextId);
     if (state !== undefined) {
       // `wasUsed` would not do: an eviction may run before the caller can pin the context.
-      this.#states.delete(contextId);
-      this.#states.set(contextId, state);
+      if (this.#moves - state.movedAt >= youngContexts) {
+        this.#states.delete(contextId);
+        this.#addAsYoungest(state);
+      }
       return Promise.resolve(state);
     }
     const loading = this.#loading.get(contextId) ?? this.#read(contextId);
@@ -227,12 +234,17 @@ export class ContextTable {
     try {
       const state = new ContextState(contextId, await this.#store.head(contextId));
       await this.sharing?.begin(state);
-      this.#states.set(contextId, state);
+      this.#addAsYoungest(state);
       if (++this.#reads % readsPerEviction === 0) this.#evict();
       return state;
     } finally {
       this.#loading.delete(contextId);
     }
+  }
+
+  #addAsYoungest(state: ContextState): void {
+    state.movedAt = ++this.#moves;
+    this.#states.set(state.id, state);
   }
 
   #evict(): void {
@@ -244,7 +256,7 @@ export class ContextTable {
       const isSpared = !state.idle || (state.wasUsed && looks > this.#states.size - sizeMax);
       state.wasUsed = false;
       this.#states.delete(contextId);
-      if (isSpared) this.#states.set(contextId, state);
+      if (isSpared) this.#addAsYoungest(state);
       looks -= 1;
       if (looks === 0 || this.#states.size <= sizeMax) return;
     }
