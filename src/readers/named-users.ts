@@ -66,7 +66,7 @@ export async function namedAfter(
 }
 
 function newReader(source: ConversationSource, dialect: OwnDialect): ConversationReader {
-  const options = { wholeBytes: shares.wholeValuesBytes };
+  const options = { wholeBytes: shares.wholeValuesBytes, isForUsers: true };
   if (source !== "otel") return readerOf(source, options);
   return new ConversationReader(() => new TraceNames(dialect), options);
 }

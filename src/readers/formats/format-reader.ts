@@ -52,6 +52,8 @@ export interface HistoryOptions {
   readonly isExtract?: boolean | undefined;
   /** True if the entries begin at a resume point. What they repeat of earlier turns comes first, and need not be complete. */
   readonly isResumed?: boolean | undefined;
+  /** True if only the users and the owner are wanted. A reader may then leave out the rest. */
+  readonly isForUsers?: boolean | undefined;
 }
 
 export interface FormatReader {

@@ -62,8 +62,9 @@ class LangGraphReader implements FormatReader {
     return "unreadable";
   }
 
-  history({ isResumed = false }: HistoryOptions = {}): History {
+  history({ isResumed = false, isForUsers = false }: HistoryOptions = {}): History {
     const thread = this.#thread;
+    if (isForUsers) return { messages: [], users: thread.users };
     const whole = this.#replay();
     const replay = isResumed ? { ...whole, slots: whole.slots.filter(isWritten) } : whole;
     const { messages, unrecorded } = joinedWithRecord(messagesOf(replay, thread.nodes), thread.stepRecord);
