@@ -66,6 +66,8 @@ export function sharesOf(limitBytes: number) {
     // Caches
     tailBytes: share(limits.tailBytesMax, 4),
     readCacheBytes: share(64 * MiB, 16),
+    /** In full, for the traces of 300 running chats until the catalog has read them. */
+    newTracesBytes: share(6 * MiB, 16),
     /** The readers of active conversations, counted like `conversationBytes`. Their objects take several times as much. */
     keptReadersBytes: share(128 * MiB, 8),
     /** The resume points of running conversations. In full, for about 50,000 turns. */

@@ -14,13 +14,13 @@ export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> 
   file: {
     "an append":                 [     13,       267,        5,       15,        0,        0,        0],
     "a live turn":               [     39,      1158,       84,      147,        7,        1,        0],
-    "ten turns, with a sidebar": [    195,      5263,      312,      772,       27,       36,        0],
+    "ten turns, with a sidebar": [    195,      4837,      312,      772,       27,       36,        0],
     "a list":                    [      0,        12,       11,        0,        0,        0,        0],
     "a user's list":             [      0,         5,        4,        0,        0,        0,        0],
     "deleting a chat":           [     36,      2020,       69,      186,       13,        0,        2],
     "deleting a user":           [     44,      4680,      152,      294,       37,        0,        2],
     "40 idle seconds":           [      0,       342,        0,        0,        0,        0,        0],
-    "100 turns of a crowd":      [   1107,     29576,     1666,     4337,      141,      121,        0],
+    "100 turns of a crowd":      [   1107,     26_380,     1666,     4337,      141,      121,        0],
   },
   postgres: {
     "an append":                 [      9,        62,        8,        2,        0,        0,        0],

@@ -19,12 +19,15 @@ export class EntryRun {
   /** Ascending. */
   #entries: StoredEntry[] = [];
   /** The most that readers have asked for. */
-  #entriesMax = 0;
+  #entriesMax: number;
 
   constructor(
     public after: number,
     readonly bytesMax: number,
-  ) {}
+    entriesMax: number = 0,
+  ) {
+    this.#entriesMax = entriesMax;
+  }
 
   /** Returns what the store would, or undefined if a part of that is not here. */
   page({ after, through, entriesMax, bytesMax, newestFirst = false }: ReadRange): StoredEntry[] | undefined {

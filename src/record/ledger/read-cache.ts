@@ -1,5 +1,6 @@
 /**
- * The newest entries of the contexts that clients read again and again. Only Get uses them, after access was decided.
+ * The newest entries of the contexts that clients read again and again, and the newest traces, which the catalog is about to read. Only
+ * Get uses them, after access was decided.
  *
  * Rows are erased only while a record in their context is pending. So a context comes in only while none is, and goes when its head
  * passes one. That holds for erasures by other servers too, since every Get there reads the head.
@@ -12,6 +13,7 @@ import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { type ExpiringCache, upkeep } from "../../core/memory-upkeep.ts";
 import { type Holder, noHolder, type Share, SharedPool } from "../../core/shared-pool.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
 import type { ContextState } from "./context-state.ts";
 import { decodeStored } from "./data-loss.ts";
@@ -44,8 +46,8 @@ const contextBytes = 1024;
 const runsMax = 64;
 /** Each append to a cached context is decoded and copied, so the context goes after so many without a Get. */
 const unreadEntriesMax = 1024;
-/** The parts of the cache that one run and one context may take. */
-const partMax = { run: 1 / 64, context: 1 / 32 };
+/** The parts of the cache that one run and one context may take, and of the memory for new traces that one of them may. */
+const partMax = { run: 1 / 64, context: 1 / 32, trace: 1 / 8 };
 /** A context comes in if it is read twice before about as many others as the cache has room for at this size. */
 const usualContextBytes = 16 * 1024;
 /** A context goes after so long without a Get. */
@@ -55,6 +57,8 @@ export class ReadCache implements ExpiringCache {
   readonly #parts: CacheParts;
   /** When it is full, the caller with the most loses the context that was read longest ago. */
   readonly #memory = new SharedPool(shares.readCacheBytes);
+  /** Has the traces that came in at their first append. */
+  readonly #traceMemory = new SharedPool(shares.newTracesBytes);
   readonly #contexts = new Map<string, CachedContext>();
   /** Logs whose newest entries were read once. */
   #candidates = new Set<number>();
@@ -69,7 +73,11 @@ export class ReadCache implements ExpiringCache {
 
   /** Hits and misses count pages. */
   get reading(): { readonly hits: number; readonly misses: number; readonly bytes: number } {
-    return { hits: this.#hits, misses: this.#misses, bytes: this.#memory.held };
+    return { hits: this.#hits, misses: this.#misses, bytes: this.#heldBytes };
+  }
+
+  get #heldBytes(): number {
+    return this.#memory.held + this.#traceMemory.held;
   }
 
   /** Comes before a Get: lets a candidate in, or fetches entries that were not at hand when they were appended. Never rejects. */
@@ -113,7 +121,7 @@ export class ReadCache implements ExpiringCache {
 
   /** Takes entries that anybody may see from now on. */
   advanced(state: ContextState, rows: readonly StoredEntry[]): void {
-    const cached = this.#valid(state);
+    const cached = this.#valid(state) ?? this.#admitIfNewTrace(state, rows);
     if (cached === undefined) return;
     if (rows.length > limits.readPageEntries || cached.through - cached.readThrough >= unreadEntriesMax)
       return this.forget(state.id);
@@ -137,9 +145,9 @@ export class ReadCache implements ExpiringCache {
   }
 
   expire(nowMs: number): number {
-    const bytesBefore = this.#memory.held;
+    const bytesBefore = this.#heldBytes;
     for (const [id, { readMs }] of this.#contexts) if (readMs + lifeMs < nowMs) this.forget(id);
-    return bytesBefore - this.#memory.held;
+    return bytesBefore - this.#heldBytes;
   }
 
   /** Returns what is kept of a context, unless a load, a truncation or a repair has outdated it. */
@@ -165,20 +173,26 @@ export class ReadCache implements ExpiringCache {
     this.forget(state.id);
     // Contexts without a hit count like a token of their caller, so a scan displaces at most half of the caller's others.
     const share = this.#memory.open({ id: "", maker: holder });
-    const cached = {
-      state,
-      log,
-      rewrites,
-      runs: new Map(),
-      through: latest,
-      readThrough: latest,
-      readMs: upkeep.nowMs,
-      share,
-      heir: holder,
-    };
+    this.#count(this.#add({ state, log, rewrites, through: latest, share, heir: holder }));
+  }
+
+  /** No erasure can be pending before the first entry. */
+  #admitIfNewTrace(state: ContextState, [first]: readonly StoredEntry[]): CachedContext | undefined {
+    const { id, head } = state;
+    if (first?.sequence !== 1 || head === undefined || tracePrefixOf(id) === undefined) return undefined;
+    const [rewrites, share] = [this.#rewrites(state), this.#traceMemory.open()];
+    const cached = this.#add({ state, log: head.log, rewrites, through: 0, share, heir: undefined });
+    const bytesMax = partMax.trace * this.#traceMemory.capacity;
+    cached.runs.set(undefined, new EntryRun(0, bytesMax, limits.readPageEntries));
+    return cached;
+  }
+
+  #add(context: Omit<CachedContext, "runs" | "readThrough" | "readMs">): CachedContext {
+    const { state, through, share } = context;
+    const cached = { ...context, runs: new Map(), readThrough: through, readMs: upkeep.nowMs };
     this.#contexts.set(state.id, cached);
     share.onCut(() => this.forget(state.id));
-    this.#count(cached);
+    return cached;
   }
 
   async #catchUp(cached: CachedContext, { log, latest }: Head): Promise<void> {
@@ -224,6 +238,7 @@ export class ReadCache implements ExpiringCache {
     }
     share.add(bytes - share.amount);
     this.#memory.cutToCapacity();
+    this.#traceMemory.cutToCapacity();
   }
 }
 
