@@ -13,11 +13,11 @@ export const runtimeSettings = {
   // Collect by allocation, not by timers: even a collection of little garbage visits all compiled code of its thread.
   BUN_GC_TIMER_DISABLE: "1",
   BUN_JSC_collectionTimerMaxPercentCPU: "0.002",
-  // Collect when a heap has grown by half. By default it may double, and triple on a machine with 16 GiB or more.
-  BUN_JSC_smallHeapGrowthFactor: "1.5",
-  BUN_JSC_heapGrowthMaxIncrease: "0.5",
+  // Collect when a heap has grown by two fifths. By default it may double, and triple on a machine with 16 GiB or more.
+  BUN_JSC_smallHeapGrowthFactor: "1.4",
+  BUN_JSC_heapGrowthMaxIncrease: "0.4",
   // With that growth, the default of a third would make every collection a full one.
-  BUN_JSC_minEdenToOldGenerationRatio: "0.27",
+  BUN_JSC_minEdenToOldGenerationRatio: "0.23",
   // By default the last tier compiles a function after 64,000 steps. Under a moderate load that takes more CPU than it saves.
   BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
   // By default the free parts of pages go back every 100 ms, and the next turn needs them again.
