@@ -34,6 +34,7 @@ const scaledPools: Readonly<Record<string, (shares: MemoryShares) => string>> = 
   caches: (shares) =>
     mebibytes(
       shares.readCacheBytes +
+        shares.newTracesBytes +
         shares.usagePartsBytes +
         shares.searchedTextsBytes +
         shares.writerCacheBytes +

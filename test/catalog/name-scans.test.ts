@@ -45,7 +45,7 @@ test("a user who comes after an erasure is found, and the erased one is not", as
   expect((await listOf(call(), { user: "me" })).conversations.map(({ id }) => id)).toEqual(["chat"]);
 });
 
-test("the spans that a search for users reads stay out of the ledger's cache", async () => {
+test("the spans that a search for users reads displace nothing in the ledger's cache", async () => {
   const { ledger, call } = catalogWorld(undefined, undefined, { threads });
   await say(ledger, "other", "hello", "other");
   await viewOf(call());

@@ -397,7 +397,7 @@ describe("the open turns of a traced chat", () => {
   });
 });
 
-test("the traces that rows read twice stay out of the ledger's cache", async () => {
+test("the traces that rows read twice displace nothing in the ledger's cache", async () => {
   using nominate = spyOn(ReadCache.prototype, "nominate");
   const { chat } = await running("traced", 5);
   expect(new Set(nominate.mock.calls.map(([{ id }]) => id).filter((id) => !isFeedbackContext(id)))).toEqual(

@@ -32,6 +32,9 @@ import { ageCaches } from "../support/upkeep.ts";
 
 type Question = NonNullable<Parameters<typeof get>[2]>;
 
+const traceOf = (number: number): string => `otel/traces/${String(number).padStart(32, "0")}`;
+const trace = traceOf(1);
+
 afterEach(() => divideMemory(ampleMemoryBytes));
 
 /** Returns the payloads, with - for an erased entry and R for a record. */
@@ -91,19 +94,21 @@ test("a context leaves the memory after five minutes without a Get, and comes in
 });
 
 test.each(
-  withRepeats(
+  withRepeats<[number, number, string], [number, number, string]>(
     [
-      [1, 1],
-      [2, 2],
+      [1, 1, "c"],
+      [2, 2, "c"],
+      [1, 7, trace],
+      [2, 8, trace],
     ],
     [
-      [1, 3],
-      [2, 4],
-      [2, 5],
-      [2, 6],
+      [1, 3, "c"],
+      [2, 4, "c"],
+      [2, 5, "c"],
+      [2, 6, "c"],
     ],
   ),
-)("%d servers answer as the model does, seed %d", async (servers, seed) => {
+)("%d servers answer as the model does, seed %d, in %s", async (servers, seed, id) => {
   divideMemory(memoryBytesMin);
   const random = new SeededRandom(seed);
   const ledgers = (servers === 1 ? [ledgerWorld()] : twoServers()).map(({ ledger }) => ledger);
@@ -115,7 +120,7 @@ test.each(
     }));
     await appendBatch(
       ledger,
-      "c",
+      id,
       added.map(({ key, text }) => ({ key, payload: text })),
     );
     model.push(...added);
@@ -125,14 +130,14 @@ test.each(
     const writer = random.pick(ledgers);
     const sequence = Math.max(1, model.length - random.below(6));
     if (random.chance(0.1) && ["a", "b"].includes(model[sequence - 1]?.key ?? "")) {
-      await erase(writer, "c", sequence);
+      await erase(writer, id, sequence);
       model[sequence - 1] = { key: "", text: "-" };
       model.push({ key: erasureKey, text: "R" });
     } else if (random.chance(0.04)) {
       const { ledger: copy } = ledgerWorld();
-      await loadSnapshot(copy, "c", await snapshotOf(writer, "c"));
+      await loadSnapshot(copy, id, await snapshotOf(writer, id));
       await write(copy);
-      await loadSnapshot(writer, "c", await snapshotOf(copy, "c"));
+      await loadSnapshot(writer, id, await snapshotOf(copy, id));
     } else await write(writer);
     for (let reads = 0; reads < 6; reads += 1) {
       const [key, limit] = [random.pick(["", "", "a", "b", "none"]), random.pick([0, 1, 3, 20])];
@@ -149,7 +154,7 @@ test.each(
         afterSequence: BigInt(after),
         beforeSequence: BigInt(before),
       };
-      expect(await read(random.pick(ledgers), question)).toBe(expected);
+      expect(await read(random.pick(ledgers), question, id)).toBe(expected);
     }
   }
   for (const { cached } of ledgers) expect(cached.hits).toBeGreaterThan(10);
@@ -409,4 +414,51 @@ test("a context that is appended to and no longer read leaves the cache", async 
   expect(await isCachedAfter(1000)).toBe(true);
   await get(ledger, "c", { limit: 1 });
   expect([await isCachedAfter(1000), await isCachedAfter(200)]).toEqual([true, false]);
+});
+
+test("a new trace needs no store until it is erased", async () => {
+  const { ledger, store } = ledgerWorld();
+  await appendMany(ledger, trace, 2);
+  await append(ledger, trace, { payload: "late" });
+  store.reads.length = 0;
+  expect([await read(ledger, {}, trace), store.reads]).toEqual(["p1 p2 late", []]);
+  await erase(ledger, trace, 1);
+  expect(ledger.cached.bytes).toBe(0);
+  expect(await read(ledger, {}, trace)).toBe("- p2 late R");
+});
+
+test("a new trace is not kept if another server erases it before its commit is answered", async () => {
+  const news: StoreNews[] = [];
+  const [a, b] = twoServers(news);
+  const commit = a.store.commit.bind(a.store);
+  spyOn(a.store, "commit").mockImplementationOnce(async (written) => {
+    const result = await commit(written);
+    await erase(b.ledger, trace, 1);
+    news[0]?.changed(trace);
+    news[0]?.erased(trace);
+    return result;
+  });
+  await append(a.ledger, trace);
+  expect(a.ledger.cached.bytes).toBe(0);
+});
+
+test("new traces have a bounded memory of their own, which the oldest leave", async () => {
+  divideMemory(memoryBytesMin);
+  const { ledger, store } = ledgerWorld();
+  await appendMany(ledger, "c", 3);
+  await reread(ledger);
+  const bytesBefore = ledger.cached.bytes;
+  const payload = "x".repeat(20_000);
+  const count = Math.ceil((1.2 * shares.readCacheBytes) / payload.length);
+  for (let number = 1; number <= count; number += 1) await append(ledger, traceOf(number), { payload });
+  expect(ledger.cached.bytes - bytesBefore).toBeWithin(
+    0.9 * shares.newTracesBytes,
+    shares.newTracesBytes + 1,
+  );
+  const storeReadsFor = async (contextId: string): Promise<number> => {
+    store.reads.length = 0;
+    await read(ledger, {}, contextId);
+    return store.reads.length;
+  };
+  expect(await Array.fromAsync(["c", traceOf(count), trace], storeReadsFor)).toEqual([0, 0, 1]);
 });

@@ -63,7 +63,7 @@ export async function deliver(
     .filter(({ contextId }) => reached.has(contextId))
     .map((each) => ({ ...each, items: each.items.filter((item) => !listedElsewhere.has(item)) }));
   await fill(listingsOf(stored.filter((trace) => !listed.has(trace))), overdue);
-  noteListed(stored, reached);
+  if (!outcome.lacksPointers && !overdue.aborted) noteListed(stored);
   await settle(kept);
   if (signal.aborted) throw abortError(signal);
 

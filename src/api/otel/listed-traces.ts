@@ -25,15 +25,15 @@ export class ListedTraces {
     this.#ledger = ledger;
   }
 
-  /** Begins a request. Returns what to call with its traces and the contexts that it has reached, once the pointers are written. */
-  begin(): (traces: readonly Delivered[], reached: ReadonlySet<string>) => void {
+  /** Begins a request. Returns what to call with its traces once all their pointers are written. */
+  begin(): (traces: readonly Delivered[]) => void {
     const rollbacks = this.#rollbacks;
-    return (traces, reached) => {
+    return (traces) => {
       if (this.#listings.size >= tracesMax) this.#listings.clear();
       for (const trace of traces) {
         const [lists, size] = [listsOf(trace), trace.written.at(-1)?.sequence];
         if (size === undefined || lists.size === 0) continue;
-        const all = lists.intersection(reached).union(this.#listsBefore(trace));
+        const all = lists.union(this.#listsBefore(trace));
         this.#listings.set(trace.contextId, { size, lists: all, rollbacks });
       }
     };

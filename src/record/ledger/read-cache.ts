@@ -176,10 +176,10 @@ export class ReadCache implements ExpiringCache {
     this.#count(this.#add({ state, log, rewrites, through: latest, share, heir: holder }));
   }
 
-  /** No erasure can be pending before the first entry. */
-  #admitIfNewTrace(state: ContextState, [first]: readonly StoredEntry[]): CachedContext | undefined {
-    const { id, head } = state;
-    if (first?.sequence !== 1 || head === undefined || tracePrefixOf(id) === undefined) return undefined;
+  /** The rows must be the whole trace, so that the record of any erasure is among them. */
+  #admitIfNewTrace(state: ContextState, rows: readonly StoredEntry[]): CachedContext | undefined {
+    const { id, head, isBehind } = state;
+    if (rows.length !== head?.latest || isBehind || tracePrefixOf(id) === undefined) return undefined;
     const [rewrites, share] = [this.#rewrites(state), this.#traceMemory.open()];
     const cached = this.#add({ state, log: head.log, rewrites, through: 0, share, heir: undefined });
     const bytesMax = partMax.trace * this.#traceMemory.capacity;
