@@ -132,7 +132,8 @@ function Spans({ contextId, state, rows, hasOneAxis }: SpansProps): JSX.Element 
   useEffect(() => {
     if (choice.sequence !== undefined && matchMedia(stackedPanes).matches) panes.current?.scrollIntoView();
   }, [choice]);
-  useEffect(() => {
+  // A later clean-up would let the timer replace the address of the next page.
+  useLayoutEffect(() => {
     const isInAddress = filter === (new URLSearchParams(location.search).get("filter") ?? "");
     if (choice.id === undefined && isInAddress) return undefined;
     const link = contextLink(contextId, choice.sequence, { key: parameter("key"), view: "trace", filter });
