@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
 import type { ConversationCounts } from "../../src/client/conversations.ts";
 import { finishLabel } from "../../src/core/finish-text.ts";
 import { useChoices } from "../filters/choices.ts";
@@ -31,8 +32,12 @@ export function FilterBar({
   fullCount,
   children,
 }: Parent & Pick<CountsState, "counts" | "fullCount">): JSX.Element {
-  // The counts go first, because the choices may take a while.
-  const choices = useChoices(counts && periodScope(), counts);
+  // The first counts of a scope go first, because the choices may take a while.
+  const scope = periodScope();
+  const counted = useRef<typeof scope>(undefined);
+  if (counts !== undefined) counted.current = scope;
+  const isCounted = JSON.stringify(counted.current) === JSON.stringify(scope);
+  const choices = useChoices(isCounted ? scope : undefined, counts);
   return (
     <>
       <div class="filter-bar">

@@ -186,10 +186,17 @@ describe.skipIf(lacksChromium)("labels in the console (needs Chromium)", () => {
 
     await link("Remove User: C-2").click();
     await typeLabel("release = 1.4");
+    await expectRows("outage", "fine");
+    await button("Label").click();
+    await link("tag: vip").waitFor();
+    await page.keyboard.press("Escape");
+    // The offers stay while the counts for another filter have not come.
+    await page.route(/\/CountConversations$/, () => {});
     await typeLabel("tag=web");
     await expectRows("outage", "fine");
     await typeLabel("vip");
     await expectRows("fine");
+    await page.unrouteAll({ behavior: "ignoreErrors" });
     expect(labelsInAddress()).toEqual(["release=1.4", "tag=web", "tag=vip"]);
     expect(await page.locator("button:focus").innerText()).toBe("Label");
     await link("Cost").click();

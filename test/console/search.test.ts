@@ -109,6 +109,8 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
       `${server.url}/console/search?step.kind=tool&step.status=error&since=30d&group_by=step.tool`,
     );
     await says(page, /^1 in total/);
+    // The span is too large for a hit, so its duration comes with a further request.
+    await page.locator(".hits > li", { hasText: "1.25 s" }).waitFor();
     await page.locator(".hit-place", { hasText: "pay" }).waitFor();
     expect(await rows(page)).toEqual(["pay\t\n1"]);
     expect(await page.locator(".hits > li").innerText()).toMatch(
