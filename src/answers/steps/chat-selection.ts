@@ -65,6 +65,7 @@ export class ChatSelection {
   readonly #stepFilter: StepFilter;
   /** A list asks for the steps of a chat several times. */
   readonly #selected = new WeakMap<ChatRows, SelectedSteps>();
+  readonly #paired = new WeakMap<ChatRows, ChatSteps>();
   /** Those of the last step. The steps of a turn share the array, so they are tested once. */
   #labels: Labels | undefined;
   #hasWantedLabels: boolean;
@@ -106,7 +107,7 @@ export class ChatSelection {
 
   stepsOf(chat: ChatRows): SelectedSteps {
     return this.#selected.getOrInsertComputed(chat, () => {
-      const { steps: all, copies, storedOrigins } = stepsOfChat(chat, this.overlapScope);
+      const { steps: all, copies, storedOrigins } = this.#allStepsOf(chat);
       const { forked } = chat;
       const isCopy = (step: StepRow): boolean =>
         copies?.has(step) === true || forked?.has(storedOrigins?.get(step) ?? step.origin ?? 0) === true;
@@ -128,7 +129,7 @@ export class ChatSelection {
 
   /** Returns the origins of the calls in the period. As in a count, they keep their copies from counting whatever their turns are. */
   originsOf(chat: ChatRows): number[] {
-    const { steps, storedOrigins } = stepsOfChat(chat, this.overlapScope);
+    const { steps, storedOrigins } = this.#allStepsOf(chat);
     return steps
       .filter((step) => isCall(step) && this.#stepFilter.isInPeriod(step))
       .flatMap((step) => storedOrigins?.get(step) ?? step.origin ?? []);
@@ -145,6 +146,10 @@ export class ChatSelection {
 
   isInPeriod(chat: ChatRows<ListedRow>): boolean {
     return this.during === undefined || this.timesOf(chat).length > 0;
+  }
+
+  #allStepsOf(chat: ChatRows): ChatSteps {
+    return this.#paired.getOrInsertComputed(chat, () => stepsOfChat(chat, this.overlapScope));
   }
 }
 

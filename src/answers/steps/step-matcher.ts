@@ -208,13 +208,14 @@ export class StepMatcher {
     if (stored === undefined || stored.twins.length + stored.doubtful.length === 0) return { chat };
     const pairing = pairingOf(stored, relatives);
     const { standIns, suspects } = pairing;
-    const costed = completedSteps([stored, ...halvesOf(stored.twins, relatives)], standIns);
+    const [traced, doubtful] = [halvesOf(stored.twins, relatives), halvesOf(stored.doubtful, relatives)];
+    const costed = completedSteps([stored, ...traced], standIns);
     const words = this.#wordMatcher;
     const isWhole = this.#call.takesWholeChats === true && this.filter.listedIdOf(half) !== undefined;
     const selected = [
       ...(isWhole ? [stored] : []),
-      ...halvesOf(stored.twins, relatives).filter(({ id }) => isWhole || this.filter.includes(id)),
-      ...halvesOf(stored.doubtful, relatives).filter(({ id }) => this.filter.includes(id)),
+      ...traced.filter(({ id }) => isWhole || this.filter.includes(id)),
+      ...doubtful.filter(({ id }) => this.filter.includes(id)),
     ];
     /** The step then counts itself, in the same turn. */
     const restore = (step: StepRow, standIn: StepRow): void => {
@@ -233,7 +234,7 @@ export class StepMatcher {
         if (!(await this.matchingEntry(standIn, words))) restore(step, standIn);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
     const twins = halvesOf(half.twins, relatives);
-    const ofDoubtful = new Set(halvesOf(stored.doubtful, relatives).flatMap(({ steps }) => steps));
+    const ofDoubtful = new Set(doubtful.flatMap(({ steps }) => steps));
     return { chat, twins, ofDoubtful, standIns, costed, storedOrigins: pairing.storedOrigins, overlapping };
   }
 

@@ -63,7 +63,7 @@ export class TotalsCheck {
     const readings = cells.flatMap(readingsOf);
     const figures = [...cells.keys()].filter((at) => !Number.isNaN(readings[2 * at]));
     const [label, ...texts] = cells
-      .filter((cell, at) => !isMissing(cell) && !figures.includes(at))
+      .filter((cell, at) => Number.isNaN(readings[2 * at]) && !isMissing(cell))
       .map((cell) => cell.trim());
     const isPlain = label !== undefined && plainLabel.test(label) && texts.every((text) => isFigure(text));
     const hasSums = (sums: Sums): boolean => {
