@@ -256,3 +256,7 @@ export function isWorthKeeping({ parts, tokens, finish }: Omit<Message, "role">)
 export function dataPart(label: string, value: unknown): Data {
   return { kind: "data", label, value: jsonOf(value) };
 }
+
+export function addressOf({ url = "", mediaType = "", base64 }: Attachment): string {
+  return base64 === undefined ? url : `data:${mediaType};base64,${base64}`;
+}

@@ -22,7 +22,7 @@ import { spendOf } from "./prices/spend-sum.ts";
 import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { type MessageSpends, messageSpends, pricedStepOf } from "./message-spends.ts";
-import { type Message, type Part, type Tokens, toolDurationOf } from "./message.ts";
+import { addressOf, type Message, type Part, type Tokens, toolDurationOf } from "./message.ts";
 import { stepsOf } from "./steps.ts";
 import { joinedSummary, lineOf, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
@@ -217,10 +217,8 @@ function wirePart(part: Part, answers?: Turn["answers"]): MessageInitShape<typeo
         failed: part.isError,
         rejected: part.isRejected === true,
       };
-    case "file": {
-      const { name = "", url = "", mediaType = "", base64 } = part;
-      return { kind, name, text: base64 === undefined ? url : `data:${mediaType};base64,${base64}` };
-    }
+    case "file":
+      return { kind, name: part.name ?? "", text: addressOf(part) };
     case "data":
       return { kind, name: part.label, text: textOf(part.value) };
     default:

@@ -22,8 +22,7 @@ class Bell:
         if not self._event.is_set():
             self._event.set()
 
-    async def wait(self, seconds: float) -> bool:
-        """Returns False if the time has passed without a ring."""
+    async def wait(self, seconds: float) -> None:
         event = self._event
         if isinstance(event, threading.Event):
             event.wait(min(seconds, threading.TIMEOUT_MAX))
@@ -31,10 +30,8 @@ class Bell:
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(seconds):
                     await event.wait()
-        if not event.is_set():
-            return False
-        event.clear()
-        return True
+        if event.is_set():
+            event.clear()
 
 
 class _Threads:

@@ -13,7 +13,7 @@ import { decoded } from "../../readers/formats/otel/attributes.ts";
 import { itemsIn } from "../../readers/formats/otel/message-lists.ts";
 import { fieldsOf } from "../../readers/formats/otel/span-messages.ts";
 import { fileOf } from "../../readers/formats/parts.ts";
-import type { Attachment, Message, Part } from "../../readers/message.ts";
+import { addressOf, type Attachment, type Message, type Part } from "../../readers/message.ts";
 
 const chatRoles: readonly unknown[] = ["system", "developer", "user", "assistant", "tool", "function"];
 /** Those of OpenAI, and of the servers that have its API. A framework adds others to its own messages. */
@@ -146,10 +146,6 @@ function blockOf(file: Attachment, recorded: JsonObject, lost: Set<string>): Cha
   if (!isLink) return undefined;
   lost.add("the address of a file (it is given as file_data)");
   return { type: "file", file: { ...defined({ filename: name }), file_data: url } };
-}
-
-function addressOf({ url = "", mediaType = "", base64 }: Attachment): string {
-  return base64 === undefined ? url : `data:${mediaType};base64,${base64}`;
 }
 
 /** OpenAI's Responses API has an item for each call. Here a result must follow the message that has its call. */

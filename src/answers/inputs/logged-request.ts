@@ -12,7 +12,7 @@ import { parseJson } from "../../readers/formats/values.ts";
 import type { Message } from "../../readers/message.ts";
 import { isChatBody } from "./chat-form.ts";
 import { continuesAtProvider, parametersIn } from "./parameters.ts";
-import { isWholeBody, toolListsIn } from "./request-body.ts";
+import { isWholeBody, messagesIn, toolListsIn } from "./request-body.ts";
 import { heldByProvider, type Request, splitInstructions } from "./request.ts";
 import { valuesBetween } from "./stored-values.ts";
 import { fullestTools, toolsIn } from "./tools.ts";
@@ -54,7 +54,7 @@ function requestIn(
   record: Request["record"],
   caveats: readonly string[],
 ): Request | undefined {
-  const items = body["messages"] ?? body["contents"] ?? body["input"];
+  const items = messagesIn(body);
   // No tracer has changed the texts of such a body.
   const { messages, caveat }: MessageList = isChatBody(body)
     ? { messages: asList(items).map(chatMessageIn) }

@@ -21,6 +21,10 @@ export function isWholeBody(body: JsonObject): boolean {
   return firstText(model, modelId) !== undefined && (messages ?? input ?? contents) !== undefined;
 }
 
+export function messagesIn({ messages, contents, input }: JsonObject): unknown {
+  return messages ?? contents ?? input;
+}
+
 /** Takes a body, or an object with parameters. Returns each list of tools that it has. */
 export function toolListsIn(holder: JsonObject): unknown[] {
   return [...withNests(holder), objectAt(holder, "toolConfig")]

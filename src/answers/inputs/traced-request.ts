@@ -28,7 +28,7 @@ import type { PlacedRecord, Span } from "../../readers/formats/otel/trace.ts";
 import { parseJson } from "../../readers/formats/values.ts";
 import type { Message } from "../../readers/message.ts";
 import { continuesAtProvider, parametersIn } from "./parameters.ts";
-import { isWholeBody, toolListsIn, toolsAmongMessages } from "./request-body.ts";
+import { isWholeBody, messagesIn, toolListsIn, toolsAmongMessages } from "./request-body.ts";
 import { heldByProvider, type Missing, type Request, splitInstructions } from "./request.ts";
 import { valuesBetween } from "./stored-values.ts";
 import { fullestTools, type Tool, toolsIn } from "./tools.ts";
@@ -119,10 +119,6 @@ export async function tracedRequestOf(port: ConversationPort, call: Call<Span>):
   const body = isWholeBody(own) ? own : (holders.map(invocationIn).find(isJsonObject) ?? {});
   const recorded = { messages: input.messages, lists, body };
   return { ...request, messages, unknownHistory, caveats: texts, recorded };
-}
-
-function messagesIn({ messages, contents, input }: JsonObject): unknown {
-  return messages ?? contents ?? input;
 }
 
 /** In a spread list, the blocks of a message are a string of JSON. */

@@ -1,8 +1,6 @@
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
-import { type AgentName, agents } from "../hook/agents.ts";
+import { agentNames } from "../hook/agents.ts";
 import { collect, countUpTo, loadSettings, scopeOptions } from "../options.ts";
-
-const agentNames = Object.keys(agents) as AgentName[];
 
 const grammar = {
   description: "keep the conversations of a coding agent, which runs this command as its hook",

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { Ended, UsageError } from "../errors.ts";
 import { agentHomes } from "../hook/agent-homes.ts";
-import { type AgentName, agents } from "../hook/agents.ts";
+import { type AgentName, agentNames } from "../hook/agents.ts";
 import { absoluteFolder } from "../hook/excluded.ts";
 import { notify } from "../notices.ts";
 import { collect, serverOptions } from "../options.ts";
@@ -10,8 +10,6 @@ import { type Session, withSession } from "../session.ts";
 import { foldersExcludedByHooks } from "../sync/hook-exclusions.ts";
 import type { AgentSummary } from "../sync/summary.ts";
 import { escapeText } from "../text.ts";
-
-const agentNames = Object.keys(agents) as AgentName[];
 
 const grammar = {
   description: "store the whole history of Claude Code, Codex and Gemini CLI; safe to run again",

@@ -61,3 +61,5 @@ const gemini: CodingAgent = {
 export const agents = { claude, codex, gemini } satisfies Record<string, CodingAgent>;
 
 export type AgentName = keyof typeof agents;
+
+export const agentNames = Object.keys(agents) as AgentName[];

@@ -5,7 +5,7 @@ import { asObject, firstText } from "../../core/json-values.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import type { CliIo } from "../cli-io.ts";
 import { agentHomes } from "../hook/agent-homes.ts";
-import { type AgentName, agents } from "../hook/agents.ts";
+import { type AgentName, agentNames, agents } from "../hook/agents.ts";
 import { absoluteFolder } from "../hook/excluded.ts";
 
 const hookCommand = /converge-ledger.* hook\b| hook .*\b(?:claude|codex|gemini) /;
@@ -14,8 +14,7 @@ const excludeFlag = /\s--exclude[= ]\s*((?:'[^']*'|"[^"]*"|\\.|[^\s'"\\])+)/g;
 /** Returns the absolute folders that any hook excludes. What is kept from one agent's hook is as private in the history of the others. */
 export function foldersExcludedByHooks(env: CliIo["env"]): string[] {
   const homes = agentHomes(env);
-  const names = Object.keys(agents) as AgentName[];
-  return names.flatMap((agent) => hookExclusions(agent, homes[agent])).map(absoluteFolder);
+  return agentNames.flatMap((agent) => hookExclusions(agent, homes[agent])).map(absoluteFolder);
 }
 
 /** Returns the folders that the hook in an agent's settings excludes. */
