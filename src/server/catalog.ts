@@ -29,6 +29,7 @@ import { findMemoryLimit } from "../system/memory-limit.ts";
 
 export interface CatalogFeature extends Feature {
   readonly catalog: Catalog;
+  readonly noteActivity: CatalogJob["noteActivity"];
 }
 
 const partName = "catalog";
@@ -78,6 +79,7 @@ export function catalogFeature(server: Foundation): CatalogFeature {
   const measure = (): Promise<void> => within(clock, measureMs, refresh(), () => {});
   return {
     catalog,
+    noteActivity: (id) => job.noteActivity(id),
     early: [{ name: partName, stopTimeoutMs, start }],
     started: measure,
     measure,

@@ -129,7 +129,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       clock: server.clock,
     }),
     conversationErasures: erasure.conversations,
-    receiving: pointers.receiving,
+    receiving: { ...pointers.receiving, onContinued: conversations.noteActivity },
     catalog: conversations.catalog,
     walker: new Walker({
       index,

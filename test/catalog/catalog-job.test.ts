@@ -110,6 +110,25 @@ test("in a crowd a turn is read once, a few seconds after its last step", async 
   expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
 });
 
+test("a turn that goes on in a new trace is no pause of its chat", async () => {
+  const world = catalogWorld();
+  await using running = start(world);
+  await say(world.ledger, "old", "hello");
+  await running.wait(4);
+  await say(world.ledger, "chat", "a pointer");
+  const goOn = async (seconds: number, activeIds: readonly string[]): Promise<void> => {
+    for (let second = 0; second < seconds; second += 1) {
+      await say(world.ledger, "busy", "more");
+      world.clock.after(pauseMs / 2, () => activeIds.forEach((id) => running.job.noteActivity(id)));
+      await running.wait(1);
+    }
+  };
+  await goOn(pauseMs / 1000 + 2, ["chat"]);
+  expect(world.reads).not.toContain("chat");
+  await goOn(1, []);
+  expect(world.reads).toContain("chat");
+});
+
 test("the job stands back in the middle of a step, and then catches up", async () => {
   const world = catalogWorld();
   let readsMax = 1;

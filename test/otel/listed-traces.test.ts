@@ -11,7 +11,9 @@ const lists = ["otel/shop", "otel/shop/a"];
 
 function exporter() {
   const { ledger } = ledgerWorld();
-  const receive = createReceiver(1, { warn() {} }, { ledger, erasures: ledger.erasures });
+  const continued: string[] = [];
+  const parts = { ledger, erasures: ledger.erasures, onContinued: (id: string) => void continued.push(id) };
+  const receive = createReceiver(1, { warn() {} }, parts);
   const traceId = newId();
   const contextId = `otel/traces/${traceId}`;
   const appendBatch = ledger.appendBatch.bind(ledger);
@@ -19,6 +21,7 @@ function exporter() {
   return {
     ledger,
     contextId,
+    continued,
     /** Makes the appends to a list fail, or none. */
     refuse: (list?: string, error?: Error): unknown =>
       appends.mockImplementation((...call) =>
@@ -41,6 +44,14 @@ test("only a request with a further list appends pointers", async () => {
   const { send, bodyOf } = exporter();
   const appended = await Array.fromAsync(["a", "a", "b", "a", "b"], (chat) => send(bodyOf(chat)));
   expect(appended).toEqual([lists, [], ["otel/shop", "otel/shop/b"], [], []]);
+});
+
+test("a request that appends no pointer reports its lists", async () => {
+  const { send, bodyOf, continued } = exporter();
+  await send(bodyOf());
+  expect(continued).toEqual([]);
+  await send(bodyOf());
+  expect(continued).toEqual(lists);
 });
 
 test("a retry lists the trace again", async () => {

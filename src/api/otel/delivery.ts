@@ -3,13 +3,14 @@ import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Reason } from "../../core/reasons.ts";
 import type { AppendInput } from "../../core/validate.ts";
+import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { abortError } from "../rpc/connect-error.ts";
 import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import type { Delivered, LateRecords, Written } from "../../answers/erasure/late/late-records.ts";
-import { listingsOf } from "./layout.ts";
+import { listingsOf, listsOf } from "./layout.ts";
 import type { ListedTraces } from "./listed-traces.ts";
 import type { Destination, Item } from "../../core/telemetry-destination.ts";
 import { isStoredInOtherForm } from "./other-form.ts";
@@ -27,6 +28,7 @@ interface DeliveryParts {
   readonly ledger: LedgerApi;
   readonly late: LateRecords;
   readonly listed: ListedTraces;
+  readonly onContinued: LateRecordParts["onContinued"];
   /** The token of an exporter may only append. */
   readonly unguarded: Pick<LedgerApi, "get">;
 }
@@ -42,7 +44,7 @@ interface Target {
  */
 export async function deliver(
   all: readonly Destination[],
-  { ledger, late, listed, unguarded }: DeliveryParts,
+  { ledger, late, listed, onContinued, unguarded }: DeliveryParts,
   outcome: Outcome,
   signal: AbortSignal,
 ): Promise<void> {
@@ -62,7 +64,9 @@ export async function deliver(
   const stored = kept
     .filter(({ contextId }) => reached.has(contextId))
     .map((each) => ({ ...each, items: each.items.filter((item) => !listedElsewhere.has(item)) }));
-  await fill(listingsOf(stored.filter((trace) => !listed.has(trace))), overdue);
+  const continued = new Set(stored.filter((trace) => listed.has(trace)));
+  for (const list of continued.values().flatMap(listsOf)) onContinued?.(list);
+  await fill(listingsOf(stored.filter((trace) => !continued.has(trace))), overdue);
   if (!outcome.lacksPointers && !overdue.aborted) noteListed(stored);
   await settle(kept);
   if (signal.aborted) throw abortError(signal);

@@ -93,7 +93,7 @@ export function createReceiver(
       using _ = parts.onDelivery?.();
       await deliver(
         prepared,
-        { ledger: pass.ledger, late, listed, unguarded: parts.ledger },
+        { ledger: pass.ledger, late, listed, onContinued: parts.onContinued, unguarded: parts.ledger },
         outcome,
         request.signal,
       ).catch((error: unknown) => {

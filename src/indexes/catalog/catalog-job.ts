@@ -125,6 +125,11 @@ export class CatalogJob {
     };
   }
 
+  /** As `QuietMarks.noteActivity`. */
+  noteActivity(id: string): void {
+    this.#quiet.noteActivity(id);
+  }
+
   /** Works until no mark is due, so that a failure at the end of each pass counts as one after another. */
   async #run(signal: AbortSignal): Promise<number> {
     const { clock } = this.#catalog.parts;

@@ -38,6 +38,7 @@ const slowMsMin = 50;
 /** A conversation is going on if it is read again within this time after its rest. */
 const liveMs = 60_000;
 const restsMax = 20_000;
+const activeMax = 4096;
 
 interface Rest {
   readonly untilMs: number;
@@ -54,6 +55,8 @@ export class QuietMarks {
   readonly #versions: { readonly version: number; readonly atMs: number }[] = [];
   /** The oldest first. */
   readonly #rests = new Map<string, Rest>();
+  /** The times of `noteActivity`, for as long as they matter. */
+  readonly #activeMs = new Map<string, number>();
   #liveCount = 0;
   #position: string | undefined;
   #changedMs = 0;
@@ -82,6 +85,12 @@ export class QuietMarks {
     if (this.#versions.at(-1)?.version !== version) this.#versions.push({ version, atMs: nowMs });
     while ((this.#versions[1]?.atMs ?? nowMs) <= nowMs - quietMs) this.#versions.shift();
     for (const [id, { untilMs }] of this.#rests) if (untilMs + liveMs <= nowMs) this.#dropRest(id);
+    for (const [id, atMs] of this.#activeMs) if (atMs + inCrowd.pauseMs <= nowMs) this.#activeMs.delete(id);
+  }
+
+  /** A conversation's turn goes on in a trace that its row does not name yet, and that therefore does not mark it. */
+  noteActivity(id: string): void {
+    if (this.#activeMs.size < activeMax) this.#activeMs.set(id, this.#clock.monotonicMs());
   }
 
   /** While a reading would delay many appends or take their memory, a chat that keeps talking is read only every `quietMs`. */
@@ -94,9 +103,9 @@ export class QuietMarks {
     if (untilMs > nowMs || tracePrefixOf(id) !== undefined) return false;
     if (isBusy) return first <= this.#versionAt(nowMs - quietMs);
     const wait = isCrowded ? inCrowd : { pauseMs, unreadMsMax };
-    return (
-      last <= this.#versionAt(nowMs - wait.pauseMs) || first <= this.#versionAt(nowMs - wait.unreadMsMax)
-    );
+    const pausedMs = nowMs - wait.pauseMs;
+    const hasPaused = last <= this.#versionAt(pausedMs) && (this.#activeMs.get(id) ?? pausedMs) <= pausedMs;
+    return hasPaused || first <= this.#versionAt(nowMs - wait.unreadMsMax);
   }
 
   wasRead(id: string, { cpuMs, isConversation }: ReadCost): void {

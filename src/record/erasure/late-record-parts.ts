@@ -18,6 +18,8 @@ export interface LateRecordParts {
   readonly onDelivery?: () => Disposable;
   /** Takes the traces of a request that may have stored them without listing them. */
   readonly onInterrupted?: (traceIds: readonly string[]) => void;
+  /** Takes a service or conversation, one of whose listed traces has grown. Its own context has not changed. */
+  readonly onContinued?: ((contextId: string) => void) | undefined;
   /** Finds the stored evaluations that name one of the responses. */
   readonly evaluationsOf?: (
     traces: readonly TracedResponses[],
