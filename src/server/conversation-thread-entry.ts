@@ -11,6 +11,7 @@ import { feedbackListTask, feedbackPlaceTask, titlePlaceTask } from "../answers/
 import { inputsTask } from "../answers/inputs/inputs-task.ts";
 import { releaseChangesTask } from "../answers/inputs/release-call.ts";
 import { traceListsTask } from "../answers/pointers/trace-lists.ts";
+import { messageTextsTask } from "../answers/search/conversations/text-reader.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
 import { namesTask } from "../indexes/catalog/name-scans.ts";
@@ -44,6 +45,7 @@ const tasks = [
   questionsTask,
   keptOutlineTask,
   traceListsTask,
+  messageTextsTask,
 ];
 
 inheritMemoryLimit();

@@ -4,6 +4,7 @@ import { afterAll, expect, test } from "bun:test";
 import { toBinary } from "@bufbuild/protobuf";
 import { linksDerivation } from "../../../src/answers/causes/linked-conversation.ts";
 import { listFeedback } from "../../../src/answers/feedback/service.ts";
+import { TextReader } from "../../../src/answers/search/conversations/text-reader.ts";
 import { stepsDerivation } from "../../../src/answers/steps/steps-derivation.ts";
 import { streamConversation } from "../../../src/answers/transcript/stream-conversation.ts";
 import { ReadConversationResponseSchema } from "../../../src/gen/converge/ledger/v1/conversations_pb.ts";
@@ -31,6 +32,7 @@ async function answersOf(call: CatalogCall, id: string): Promise<unknown> {
     feedback: await listFeedback(call, id),
     links: await runTask(linksDerivation, call, id, id),
     steps: await runTask(stepsDerivation, call, id, id),
+    texts: await new TextReader(call, Infinity).messagesOf(id, Infinity),
     members: await membersOf(port.outlines(), id),
   };
 }

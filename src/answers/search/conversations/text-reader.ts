@@ -7,6 +7,7 @@
 
 import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
 import { readConversation } from "../../../readers/read-conversation.ts";
+import { type ReadingTask, runTask } from "../../../readers/threads/reading-task.ts";
 import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
 import { Footprint } from "./footprint.ts";
 import type { KeptTexts, TextReading } from "./kept-texts.ts";
@@ -18,6 +19,11 @@ export interface SearchCall extends ReadingCall {
 
 /** What the readers hold of one conversation. */
 const heldBytesMax = 4 * 2 ** 20;
+
+export const messageTextsTask: ReadingTask<string, Promise<MessageTexts[] | undefined>> = {
+  name: "message texts",
+  run: (call, id) => readMessages({ ...call, readsAhead: false, threadReaders: undefined }, id),
+};
 
 export class TextReader {
   readonly #call: SearchCall;
@@ -51,7 +57,7 @@ export class TextReader {
     const keep = call.keptTexts?.keeperOf(id);
     const footprint = new Footprint();
     const recorded = boundedCall({ ...call, ledger: footprint.recording(call.ledger) }, bound);
-    const reading = { footprint, names, messages: await readMessages(recorded, id) };
+    const reading = { footprint, names, messages: await runTask(messageTextsTask, recorded, id, id) };
     if (decides(reading, bound)) keep?.(reading);
     return reading;
   }
