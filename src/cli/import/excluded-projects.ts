@@ -33,3 +33,16 @@ export async function withoutExcludedProjects(
   }
   return kept;
 }
+
+/**
+ * For a source that is recognised as a transcript. Throws if a hook excludes projects and {@link withoutExcludedProjects} cannot
+ * have judged it: that takes all of its lines, and the files beside it.
+ */
+export async function requireKnownProject(session: Session, { realPath, unzip }: Source): Promise<void> {
+  if (unzip === undefined && (await readTranscriptHead(realPath)) !== undefined) return;
+  if (foldersExcludedByHooks(session.io.env).length > 0)
+    throw new Error(
+      "it is a coding agent's transcript, and may be of a project that a hook's --exclude names; " +
+        "import the .jsonl file as the agent has written it",
+    );
+}

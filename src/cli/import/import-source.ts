@@ -20,6 +20,7 @@ import { CollisionError } from "./check/target-check.ts";
 import type { ContextIndexes } from "./context-index.ts";
 import { earlierFolders } from "./earlier-folders.ts";
 import type { ErasureFinder } from "./erased/erasure-finder.ts";
+import { requireKnownProject } from "./excluded-projects.ts";
 import { hasEntries } from "./is-stored.ts";
 import { unpackedPath } from "./read/gzip-file.ts";
 import { peek } from "./read/peek.ts";
@@ -189,6 +190,7 @@ async function recognizeWithTables(
   // The erased lines of a transcript are looked up through its file and its neighbours.
   if (source.unzip !== undefined && ["claude", "agent"].includes(usual.name))
     throw new Error("a coding agent's transcript must be unpacked first, with gunzip");
+  if (usual.isTranscript === true) await requireKnownProject(session, source);
   const tellOwn = (notice: string, message: string): Promise<void> => tell(run, notice, message);
   const telemetry =
     usual.name === "records"

@@ -201,6 +201,26 @@ test("import leaves out the projects that a hook excludes, with their subagents"
   expect(await storedTexts(client, secret.context)).toEqual([]);
 });
 
+test("while a hook excludes projects, import refuses a transcript whose project it cannot check", async () => {
+  using home = new AgentHome(server.url);
+  const [open, secret] = [home.chat(), home.chat("clients/a")];
+  expect((await home.run(["import"], open.lines("one").join(""))).stdout).toStartWith("1 entry added");
+  const { stdout: setting } = await home.run(["hook", "--print-config", "--exclude=~/clients"]);
+  write(`${home.path}/.claude/settings.json`, setting);
+  const text = secret.lines("private").join("");
+  write(`${home.path}/packed.jsonl.gz`, Bun.gzipSync(text));
+  write(`${home.path}/renamed.ndjson`, text);
+  write(`${home.path}/array.json`, `[${text}]`);
+  const asRecords = ["--shape", "records", "--context", secret.context];
+  for (const args of [[], ["packed.jsonl.gz", ...asRecords], ["renamed.ndjson"], ["array.json"]])
+    expect(await home.run(["import", ...args], text)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("import the .jsonl file as the agent has written it"),
+    });
+  expect(await payloadsOf(secret.context).catch(() => "")).toBe("");
+  expect((await home.run(["import", ...asRecords], jsonLines({ type: "note" }))).code).toBe(0);
+});
+
 test("a killed sync is continued, also beside a hook", async () => {
   using home = new AgentHome(server.url);
   const texts = numbered(300, 4000);
