@@ -1,67 +1,76 @@
 /**
- * Whether a data directory is on a file system that other machines can use too. SQLite's write-ahead log needs memory that
- * all its users share, and locks that hold: https://www.sqlite.org/wal.html, https://www.sqlite.org/lockingv3.html
+ * Keeps a ledger off file systems that other machines can use too. SQLite's write-ahead log needs memory that all its users
+ * share, and locks that hold: https://www.sqlite.org/wal.html, https://www.sqlite.org/lockingv3.html
  *
  * @module
  */
 
-import { statfsSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { unlessThrown } from "../../core/unless-thrown.ts";
+import { StoreOpenError } from "./sqlite-failure.ts";
 
-/** By the number that Linux gives them: https://man7.org/linux/man-pages/man2/statfs.2.html */
-const linuxKinds: ReadonlyMap<number, string> = new Map([
-  [0x6969, "NFS"],
-  [0x517b, "SMB"],
-  [0xfe534d42, "SMB"],
-  [0xff534d42, "SMB"],
-  [0x01021997, "9P"],
-  [0x00c36400, "Ceph"],
-  [0x5346414f, "AFS"],
-  [0x6b414653, "AFS"],
-  [0x73757245, "Coda"],
-  [0x0bd00bd0, "Lustre"],
-  [0x47504653, "GPFS"],
-  [0x19830326, "BeeGFS"],
-  [0x786f4256, "VirtualBox's shared folders"],
-  [0x65735546, "FUSE, as sshfs, GlusterFS and S3 are"],
-]);
+export interface Mount {
+  readonly point: string;
+  readonly type: string;
+  /** `unknown` if it passes on the files of a program or of the host of a virtual machine, which may be on a local disk. */
+  readonly place: "local" | "network" | "unknown";
+}
 
-/** Returns what to tell the operator if the directory is, or may be, on a network; undefined if not, or if nobody can say. */
-export function networkWarning(directory: string): string | undefined {
-  const kind = process.platform === "darwin" ? macKind(mounts(), directory) : linuxKind(directory);
-  if (kind === undefined) return undefined;
-  return (
-    `the data directory ${directory} is on a network file system (${kind}), where locks and the write-ahead log of SQLite are ` +
-    "not reliable: entries can be lost and the file damaged. Move it to a disk of this machine; for copies on others, run a cluster"
+const networkTypes =
+  /^(?:nfs4?|cifs|smb3|smbfs|afpfs|webdav|ceph|afs|coda|lustre|gpfs|beegfs|fuse\.(?:sshfs|glusterfs|ceph|ceph-fuse|s3fs|gcsfuse|rclone|juicefs))$/;
+const passingTypes = /^(?:9p|vboxsf|virtiofs|fuse(?:\..+)?)$/;
+
+/** Throws StoreOpenError if the directory is on a network, or would be made there. Returns a warning if nobody can say. */
+export function checkFileSystem(directory: string): string | undefined {
+  const mount = mountOf(systemMounts(), existingPartOf(resolve(directory)));
+  if (mount === undefined || mount.place === "local") return undefined;
+  const risk = "where SQLite can lose entries and damage the file";
+  if (mount.place === "unknown")
+    return `the data directory ${directory} is on ${mount.type}. If that leads to a network, ${risk}, move it to a disk of this machine`;
+  throw new StoreOpenError(
+    "io",
+    `Cannot use the data directory ${directory}: it is on a network file system (${mount.type}), ${risk}; ` +
+      "move it to a disk of this machine, to which a symbolic link may lead, or copy the ledger to PostgreSQL",
   );
 }
 
-/** Returns the kind of a network file system by its number; undefined for all others. */
-export function kindOfNumber(number: number): string | undefined {
-  return linuxKinds.get(number >>> 0);
+/** Of several at one point, the last hides the others. */
+export function mountOf(mounts: readonly Mount[], path: string): Mount | undefined {
+  return mounts
+    .filter(({ point }) => point === "/" || `${path}/`.startsWith(`${point}/`))
+    .toSorted((a, b) => a.point.length - b.point.length)
+    .at(-1);
 }
 
-function linuxKind(directory: string): string | undefined {
-  return unlessThrown(() => kindOfNumber(statfsSync(directory).type));
+/** Reads what `mount` prints on macOS: `//me@nas/share on /Volumes/share (smbfs, nodev, nosuid)`. */
+export function macMounts(text: string): Mount[] {
+  return Array.from(text.matchAll(/^.* on (\/.*) \((.*)\)$/gm), ([, point = "", facts = ""]): Mount => {
+    const [type = "", ...flags] = facts.split(", ");
+    if (networkTypes.test(type)) return { point, type, place: "network" };
+    return { point, type, place: flags.includes("local") ? "local" : "unknown" };
+  });
 }
 
-/**
- * Returns the kind of file system that `directory` is on if it is not local, by what `mount` prints on macOS, where the
- * numbers differ from start to start: `//me@nas/share on /Volumes/share (smbfs, nodev, nosuid)`.
- */
-export function macKind(mountLines: string, directory: string): string | undefined {
-  let [longest, found]: [string, string | undefined] = ["", undefined];
-  for (const line of mountLines.split("\n")) {
-    const [, point = "", facts = ""] = /^.* on (\/.*) \((.*)\)$/.exec(line) ?? [];
-    const isAbove = point === "/" || directory === point || directory.startsWith(`${point}/`);
-    if (point === "" || !isAbove || point.length < longest.length) continue;
-    const [kind, ...flags] = facts.split(", ");
-    longest = point;
-    found = flags.includes("local") ? undefined : kind;
-  }
-  return found;
+/** https://man7.org/linux/man-pages/man5/proc_pid_mounts.5.html */
+function linuxMounts(text: string): Mount[] {
+  return Array.from(text.matchAll(/^[^ \n]* (\/[^ ]*) ([^ ]+)/gm), ([, escaped = "", type = ""]): Mount => {
+    const point = escaped.replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
+      String.fromCharCode(Number.parseInt(octal, 8)),
+    );
+    if (networkTypes.test(type)) return { point, type, place: "network" };
+    return { point, type, place: passingTypes.test(type) ? "unknown" : "local" };
+  });
 }
 
-function mounts(): string {
-  return Bun.spawnSync(["/sbin/mount"], { stderr: "ignore" }).stdout.toString();
+function systemMounts(): Mount[] {
+  if (process.platform === "darwin")
+    return macMounts(Bun.spawnSync(["/sbin/mount"], { stderr: "ignore" }).stdout.toString());
+  return linuxMounts(unlessThrown(() => readFileSync("/proc/self/mounts", "utf8")) ?? "");
+}
+
+/** Returns the real path of the nearest folder that exists. */
+function existingPartOf(path: string): string {
+  if (dirname(path) === path) return path;
+  return unlessThrown(() => realpathSync(path)) ?? existingPartOf(dirname(path));
 }

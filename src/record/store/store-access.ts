@@ -11,7 +11,7 @@ import { DirectoryLock } from "./directory-lock.ts";
 import { damagedPointerOf } from "./heap/pointers.ts";
 import { openLoneReader } from "./lone-reader.ts";
 import { lostCommits } from "./lost-commits.ts";
-import { networkWarning } from "./network-file-system.ts";
+import { checkFileSystem } from "./network-file-system.ts";
 import { makeLogDurable, toOpenError } from "./open-ledger.ts";
 import { StoreOpenError, toStoreError } from "./sqlite-failure.ts";
 import { SqliteReader } from "./sqlite-reader.ts";
@@ -60,9 +60,9 @@ export class StoreAccess {
 
   /** Throws StoreOpenError. */
   static async open(options: SqliteStoreOptions): Promise<StoreAccess> {
+    const warning = options.expectExisting ? undefined : checkFileSystem(options.directory);
     const access = new StoreAccess(options);
     await access.#open();
-    const warning = options.expectExisting ? undefined : networkWarning(options.directory);
     if (warning !== undefined) options.onProblem?.(warning);
     return access;
   }
