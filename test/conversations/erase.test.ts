@@ -415,6 +415,19 @@ test("plain erase and export name what they leave out, and --conversation finds 
   expect(await left("plainword")).toBe(0);
 });
 
+test("plain erase names the log records that it leaves out, whichever attribute has the chat's id", async () => {
+  await sendChat(url, "hinted", "hintedword");
+  const resource = { attributes: { "service.name": "shop" } };
+  await client.append("otel/shop", "log", {
+    resource,
+    scope: {},
+    attributes: { "langfuse.session.id": "hinted" },
+  });
+  expect((await cli(url, ["erase", "otel/shop/hinted"])).err).toContain(
+    "leaves out 2 trace contexts and 1 logs context",
+  );
+});
+
 test("--user names the contexts that the layouts keep for the person", async () => {
   await store(client, "adk", "adk/garden/sessions/user/garden", "adkword");
   await client.append("adk/garden/users/user/state", "change:1", { plant: "rose" });

@@ -19,7 +19,7 @@ import { rangesOf } from "../model/ranges.ts";
 import type { ErasurePort, FoundEntry } from "../model/port.ts";
 import { lookUpLanes, mayRead } from "../model/reads.ts";
 
-export type CopyPort = Pick<ErasurePort, "gaps" | "may" | "scan" | "logsNaming" | "sequencesOf">;
+type CopyPort = Pick<ErasurePort, "gaps" | "may" | "scan" | "logsNaming" | "sequencesOf">;
 
 type Source = ConversationSource | undefined;
 type Members = readonly Part[];
