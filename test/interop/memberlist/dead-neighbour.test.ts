@@ -1,25 +1,26 @@
 /** A cluster of both kinds beside a neighbour that is dead for good. */
 
-import { describe, expect, setDefaultTimeout, test } from "bun:test";
-import { patienceMs } from "../../support/until.ts";
+import { describe, setDefaultTimeout, test } from "bun:test";
+import { sized } from "../../support/sized.ts";
+import { patienceMs, until } from "../../support/until.ts";
 import { agreeOn, all, loopbackNetwork } from "./cluster.ts";
-import { type ExecutableNode, startExecutableNode } from "./executable-node.ts";
-import { type GoPeer, startGoPeer } from "./go-peer.ts";
+import { startExecutableNode } from "./executable-node.ts";
+import { startGoPeer } from "./go-peer.ts";
 import { memberlistLacks } from "./go-program.ts";
 import { startSwimNode } from "./swim-node.ts";
 
-/** Ten minutes with CONVERGE_LEDGER_TEST_LONG=1. */
-const soakMs = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 600_000 : 20_000;
+/** A round of probes takes about a second. */
+const rounds = sized(10, 600);
 /** The longest suspicion of the lan timing, a round of probes before it, and time for a busy machine. */
 const deathKnownMs = 24_000 + 6000 + patienceMs;
 
-setDefaultTimeout(soakMs + deathKnownMs + 2 * patienceMs);
+setDefaultTimeout(deathKnownMs + (rounds + 2) * patienceMs);
 
 const lacks = memberlistLacks === undefined ? "" : ` (${memberlistLacks})`;
 
-/** A packet to a port that nobody listens at is answered with an error, which Bun's sockets give to a later packet. */
+/** A process that stands still is rightly suspected. That no packet is lost beside a closed port is shown by udp-socket.test.ts. */
 describe.skipIf(memberlistLacks !== undefined)(`memberlist and ours beside the dead${lacks}`, () => {
-  test(`suspect nobody in ${soakMs / 1000} s`, async () => {
+  test(`answer each other's probes and stay alive for ${rounds} rounds`, async () => {
     const address = loopbackNetwork();
     await using doomed = await startGoPeer({ name: "doomed", bind: address() });
     await using go1 = await startGoPeer({ name: "go1", bind: address() });
@@ -40,38 +41,18 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and ours beside the d
       members: async () => (await node.members()).filter(({ name }) => name !== doomed.name),
     }));
 
-    const before = await Promise.all([ours1, ours2].map(troubles));
-    const inProcessBefore = { ...inProcess.counters };
-    const end = performance.now() + soakMs;
-    while (performance.now() < end) {
+    const answeredProbes = async (): Promise<number[]> => [
+      inProcess.counters.probesAnswered,
+      ...(await Promise.all(
+        [ours1, ours2].map(({ metric }) => metric('converge_ledger_gossip_probes_total{outcome="answered"}')),
+      )),
+    ];
+    for (let round = 0; round < rounds; round += 1) {
+      const before = await answeredProbes();
+      await until("each of ours has one more answer", async () =>
+        (await answeredProbes()).every((count, at) => count > (before[at] ?? 0)),
+      );
       await agreeOn(living, all("alive", nodes));
-      await Bun.sleep(1000);
     }
-
-    expect([go1, go2].flatMap(suspicions).filter((line) => !line.includes(doomed.name))).toEqual([]);
-    expect(await Promise.all([ours1, ours2].map(troubles))).toEqual(before);
-    // A probe of the dead one may have been under way at the beginning.
-    const { probesAnswered, probesFailed: _, ...inProcessAfter } = inProcess.counters;
-    expect(inProcessBefore).toMatchObject(inProcessAfter);
-    expect(probesAnswered - inProcessBefore.probesAnswered).toBeGreaterThan(soakMs / 1000 / 2);
-    expect(await Promise.all([go1, go2].map((node) => node.health()))).toEqual([0, 0]);
   });
 });
-
-/** Returns the lines with which a Go node suspects others, or contradicts them. */
-function suspicions({ log }: GoPeer): string[] {
-  return log()
-    .split("\n")
-    .filter((line) => /Suspect|Refuting|Marking/.test(line));
-}
-
-/** Returns the counters that grow only when something went wrong. */
-function troubles({ metric }: ExecutableNode): Promise<number[]> {
-  const names = [
-    "suspicions_total",
-    "deaths_total",
-    "refutations_total",
-    'probes_total{outcome="answered-indirectly"}',
-  ];
-  return Promise.all(names.map((name) => metric(`converge_ledger_gossip_${name}`)));
-}

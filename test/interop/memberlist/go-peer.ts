@@ -39,15 +39,12 @@ interface GoAnswer {
   readonly error?: string;
   readonly members?: readonly (GoMember & MemberSeen)[];
   readonly keys?: readonly string[];
-  readonly health: number;
 }
 
 /** A node of hashicorp/memberlist. */
 export interface GoPeer extends ClusterNode {
   /** Everything it has told of up to now. */
   readonly events: readonly GoEvent[];
-  /** 0 if it has no reason to doubt itself. */
-  health(): Promise<number>;
   /** What it knows of a member that it has. */
   member(name: string): Promise<GoMember & MemberSeen>;
   /** Waits for a user message. */
@@ -135,7 +132,6 @@ export async function startGoPeer(options: GoPeerOptions): Promise<GoPeer> {
       if (found === undefined) throw new Error(`The Go node ${name} has no member ${wanted}`);
       return found;
     },
-    health: async () => (await ask("members")).health,
     join: async (to) => void (await ask("join", { addresses: [to] })),
     leave: async () => void (await ask("leave")),
     setMeta: async (meta) => void (await ask("meta", { data: base64(meta) })),

@@ -47,7 +47,6 @@ type answer struct {
 	Joined  int      `json:"joined,omitempty"`
 	Members []member `json:"members,omitempty"`
 	Keys    [][]byte `json:"keys,omitempty"`
-	Health  int      `json:"health"`
 }
 
 type event struct {
@@ -187,7 +186,7 @@ func (own *peer) do(asked *request) (answer, error) {
 	case "send":
 		return answer{}, own.send(asked)
 	case "members":
-		return answer{Members: own.everyMember(), Health: own.list.GetHealthScore()}, nil
+		return answer{Members: own.everyMember()}, nil
 	case "keyring-add":
 		return answer{}, own.keys.AddKey(asked.Key)
 	case "keyring-use":
