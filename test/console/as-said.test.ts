@@ -9,6 +9,7 @@ import { startServerProcess } from "../support/server-process.ts";
 import { testSeed } from "../support/test-seed.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { choose } from "./chat-menus.ts";
+import { copiedBy } from "./copied-by.ts";
 import { turnSpan } from "./long-chat.ts";
 import { send } from "./recorded-traces.ts";
 
@@ -213,9 +214,9 @@ describe.skipIf(lacksChromium)("the console shows the data as it is (needs Chrom
     const { page } = tab;
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.getByRole("button", { name: "Input", exact: true }).click();
-    await page.getByRole("button", { name: "Copy as JSON" }).click();
-    await page.getByText("Copied the input.").waitFor();
-    const copied = await page.evaluate<string>("navigator.clipboard.readText()");
+    const copied = await copiedBy(page, "input", () =>
+      page.getByRole("button", { name: "Copy as JSON" }).click(),
+    );
     expect(copied.replaceAll(/\s/g, "")).toContain(schema);
     expect(JSON.parse(copied)).toMatchObject({
       messages: [{ role: "user", content: parts.map(({ content }) => ({ type: "text", text: content })) }],

@@ -5,6 +5,7 @@ import type { Locator, Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, unfold, until, useChromium } from "./browser.ts";
+import { copiedBy } from "./copied-by.ts";
 import { Keyboard } from "./hands.ts";
 import { sendCalls } from "./model-calls.ts";
 
@@ -78,9 +79,10 @@ describe.skipIf(lacksChromium)("the input of an answer (needs Chromium)", () => 
       await panel.locator("summary", { hasText: line }).last().click();
     await section(page, "Messages").getByText("Do you ship abroad?").waitFor();
     await section(page, "Tools").getByText('"required"').waitFor();
-    await panel.getByRole("button", { name: "Copy as JSON" }).click();
-    await panel.getByText("Copied the input.").waitFor();
-    expect(JSON.parse(await page.evaluate("navigator.clipboard.readText()"))).toMatchObject({
+    const copied = await copiedBy(page, "input", () =>
+      panel.getByRole("button", { name: "Copy as JSON" }).click(),
+    );
+    expect(JSON.parse(copied)).toMatchObject({
       messages: [
         { role: "system" },
         { content: "Do you ship abroad?" },

@@ -7,6 +7,7 @@ import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { choose } from "./chat-menus.ts";
+import { copiedBy } from "./copied-by.ts";
 
 const open = useChromium();
 const server = await startServerProcess();
@@ -146,11 +147,8 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     for (const [item, name, text] of [
       ["Copy link", "link", pageOf(id)],
       ["Copy as text", "text", "Order 7 was lost"],
-    ] as const) {
-      await choose(page, item, "Share");
-      await page.getByText(`Copied the ${name}.`).waitFor();
-      expect(await page.evaluate<string>("navigator.clipboard.readText()")).toContain(text);
-    }
+    ] as const)
+      expect(await copiedBy(page, name, () => choose(page, item, "Share"))).toContain(text);
 
     await choose(page, "Save as evidence", "Share");
     for (const withFeedback of [false, true]) {

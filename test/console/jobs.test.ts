@@ -6,6 +6,7 @@ import { counted } from "../../console/shell/format.ts";
 import { entriesWith } from "../conversations/erasing.ts";
 import { releaseTest, withRepeats } from "../support/release-tier.ts";
 import { lacksChromium, type Tab, until, useChromium } from "./browser.ts";
+import { copiedBy } from "./copied-by.ts";
 import { type Hands, Keyboard, Mouse } from "./hands.ts";
 import { replay } from "./replay.ts";
 import { startWithTokens } from "./signed-in.ts";
@@ -144,9 +145,7 @@ describe.skipIf(lacksChromium).each(readers)("$name", ({ hands, seesAll }) => {
     await page.locator(".message").first().waitFor();
     hands.clicks = 0;
     await hands.press(button("Share"));
-    await hands.press(button("Copy link"));
-    await page.getByText("Copied the link.").waitFor();
-    await page.goto(await page.evaluate<string>("navigator.clipboard.readText()"));
+    await page.goto(await copiedBy(page, "link", () => hands.press(button("Copy link"))));
     await page.locator(".message", { hasText: "Where is my chair?" }).first().waitFor();
   });
 
@@ -172,9 +171,7 @@ describe.skipIf(lacksChromium).each(readers)("$name", ({ hands, seesAll }) => {
 describe.skipIf(lacksChromium)("on recorded data", () => {
   test("a row's id can be copied, and a failure in Usage leads to its conversations", async () => {
     await using _ = await openFirstScreen("read:*");
-    await button(`Copy the id ${chair}`).click();
-    await page.getByText("Copied the id.").waitFor();
-    expect(await page.evaluate<string>("navigator.clipboard.readText()")).toBe(chair);
+    expect(await copiedBy(page, "id", () => button(`Copy the id ${chair}`).click())).toBe(chair);
 
     await link("Usage").click();
     await link(/^refund_kettle \S/).click();
