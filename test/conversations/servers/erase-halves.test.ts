@@ -34,12 +34,12 @@ class Visit {
   readonly name: string;
   /** Gives the id of each response, which both halves then have. */
   nextResponseId: (() => string) | undefined;
-  readonly #userIn: Side | "both";
+  readonly #userIn: Side | "both" | "neither";
   readonly #tenant: string;
   readonly #traces: string[] = [];
   readonly #spans: object[] = [];
 
-  constructor(userIn: Side | "both", name = `visit-${chats}`, tenant = "") {
+  constructor(userIn: Side | "both" | "neither", name = `visit-${chats}`, tenant = "") {
     this.name = name;
     this.#userIn = userIn;
     this.#tenant = tenant;
@@ -59,7 +59,7 @@ class Visit {
   }
 
   async turn(question: string, answer: string, startMs = Date.now()): Promise<void> {
-    const user = this.#userIn === "traced" ? {} : { user_id: this.user };
+    const user = ["stored", "both"].includes(this.#userIn) ? { user_id: this.user } : {};
     await client.append(this.ids.stored, "message", { role: "user", content: question, ...user });
     const id = this.nextResponseId?.();
     const message = { role: "assistant", content: answer };
@@ -73,7 +73,7 @@ class Visit {
       "llm.input_messages.0.message.content": question,
       "llm.output_messages.0.message.role": "assistant",
       "llm.output_messages.0.message.content": answer,
-      ...(this.#userIn !== "stored" && { "user.id": this.user }),
+      ...(["traced", "both"].includes(this.#userIn) && { "user.id": this.user }),
       ...(id !== undefined && { "gen_ai.response.id": id }),
     });
     const traceId = crypto.randomUUID().replaceAll("-", "");
@@ -229,6 +229,43 @@ test.each([
         await erasedBy(client, { user: kept.user });
         expect([await kept.left(), await kept.notes()]).toEqual([0, 0]);
       }
+  },
+);
+
+describe.each(["both", "traced"] as const)(
+  "a reused id whose traces name only its first user, who is named in %s",
+  (userIn) => {
+    test.each([
+      ["is kept", "stored", false, undefined],
+      ["is deleted", "stored", true, undefined],
+      ["names nobody", "neither", false, undefined],
+      ["follows one without a note", "stored", false, withoutNotes],
+    ] as const)("a second thread that %s keeps its turns", async (_name, secondIn, isDeleted, fault) => {
+      const first = await new Visit(userIn).talk();
+      {
+        using _ = fault?.();
+        await first.deleteThread();
+      }
+      const second = await new Visit(secondIn, first.name).talk();
+      if (isDeleted) await second.deleteThread();
+      const before = await second.left();
+      const { complete, stays } = await erasedBy(client, { user: first.user });
+      expect([complete, await first.left(), await second.left()]).toEqual([true, 0, before]);
+      expect(stays[first.ids.traced]).toContain("another use");
+      await erasedBy(client, { conversationId: second.ids.traced });
+      expect(await second.left()).toBe(0);
+    });
+
+    test.each(["stored", "traced"] as const)(
+      "that user's own second thread goes, if the %s half names the user",
+      async (secondIn) => {
+        const first = await new Visit(userIn).talk();
+        await first.deleteThread();
+        const second = await Object.assign(new Visit(secondIn, first.name), { user: first.user }).talk();
+        await erasedBy(client, { user: first.user });
+        expect([await first.left(), await second.left()]).toEqual([0, 0]);
+      },
+    );
   },
 );
 

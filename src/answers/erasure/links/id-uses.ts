@@ -66,6 +66,10 @@ export function ownMarksOf(links: readonly ChatLink[], namesakes: readonly Row[]
   return new Map(links.map((link) => [link, link.marks.filter((mark) => lastUseMs.get(mark) === link.atMs)]));
 }
 
+export function usersOfUses(uses: readonly IdUse[]): Set<string> {
+  return new Set(uses.flatMap(({ link }) => [...usersOfLink(link)]));
+}
+
 /** True if the use's chat is deleted, and was that of other users than the request's. */
 export function isAnothers({ link, stored, isNamed }: IdUse): boolean {
   return !isNamed && stored !== "intact" && usersOfLink(link).size > 0;

@@ -9,17 +9,17 @@ import { type LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { noConversation } from "../../../readers/members.ts";
-import { type IdUse, isAnothers, isInNamedUse, ownMarksOf, storedStateOf } from "../links/id-uses.ts";
+import {
+  type IdUse,
+  isAnothers,
+  isInNamedUse,
+  ownMarksOf,
+  storedStateOf,
+  usersOfUses,
+} from "../links/id-uses.ts";
 import { linkedChatsOf, type SameName, sameNameOf } from "../links/find-links.ts";
 import { doubtfulOf, unjoinedTracesOf } from "../links/namesakes.ts";
-import {
-  type ChatLink,
-  digestOf,
-  hasConversation,
-  isTraced,
-  namesUser,
-  usersOfLink,
-} from "../model/chat-link.ts";
+import { type ChatLink, digestOf, hasConversation, isTraced, namesUser } from "../model/chat-link.ts";
 import { withOnlyTraces } from "./only-traces.ts";
 import {
   type Chat,
@@ -29,9 +29,10 @@ import {
   type Start,
   type TraceFilter,
 } from "../model/chat.ts";
+import { hasPassedOn, hasPassedOnWithoutLink } from "./passed-on.ts";
 import { planOf } from "./plan.ts";
 import { usersIn } from "../model/conversation-users.ts";
-import type { Erasure, ErasurePort, ListedChat } from "../model/port.ts";
+import type { Erasure, ListedChat } from "../model/port.ts";
 import { missingScopes } from "../model/scopes.ts";
 import { withoutOtherPeople } from "../shared-ids/other-people.ts";
 import { halvesAmong } from "../../list-halves.ts";
@@ -97,8 +98,9 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
     );
     return { ...rest, plan: { ...plan, otherUsers } };
   };
-  if (hasPassedOn(conversations, uses)) return await chatOf(erasure, id, [], sameName, uses);
-  if (await hasPassedOnWithoutLink(port, conversations)) {
+  if (await hasPassedOn(port, user, conversations, uses, sameName.namesakes))
+    return await chatOf(erasure, id, [], sameName, uses);
+  if (await hasPassedOnWithoutLink(port, user, conversations, sameName.namesakes)) {
     const named = conversations.filter(({ isNamed }) => isNamed);
     const ownTraces = await Array.fromAsync(named, async ({ plan }) => ({
       plan: await planOf(erasure, { id: plan.id, takes: () => false }),
@@ -121,34 +123,6 @@ function plannedUnjoined(erasure: Erasure, rows: readonly Row[]): Promise<ChatCo
     isNamed: false,
     isUnjoined: true,
   }));
-}
-
-/** True if the stored chat was deleted once, and names only other users since. */
-async function hasPassedOnWithoutLink(port: ErasurePort, conversations: Conversations): Promise<boolean> {
-  const stored = conversations.find(({ plan }) => !isTraced(plan));
-  if (stored === undefined || stored.isNamed || stored.plan.otherUsers?.length === 0) return false;
-  return await port.read(async (outlines) => {
-    for await (const { erased } of outlines.entries(stored.plan.id, 0n, true)) return erased !== undefined;
-    return false;
-  });
-}
-
-/** True if the list has the chat only because of the traces of a deleted thread, whose id another user has had since. */
-function hasPassedOn(conversations: Conversations, uses: readonly IdUse[]): boolean {
-  const own = uses.filter(({ isNamed }) => isNamed);
-  if (own.length === 0 || own.some(({ stored }) => stored === "intact")) return false;
-  const isCovered = ({ plan }: ChatConversation): boolean =>
-    isTraced(plan) && own.some(({ link }) => hasConversation(link, plan.id));
-  const users = usersOfUses(own);
-  const others = conversations.flatMap(({ plan }) => plan.otherUsers ?? []);
-  return (
-    conversations.filter(({ isNamed }) => isNamed).every(isCovered) &&
-    others.some((other) => !users.has(digestOf(other)))
-  );
-}
-
-function usersOfUses(uses: readonly IdUse[]): Set<string> {
-  return new Set(uses.flatMap(({ link }) => [...usersOfLink(link)]));
 }
 
 /** Returns the uses of the ids, and of those that their links name. */

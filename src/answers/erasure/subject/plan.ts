@@ -124,14 +124,21 @@ async function refusedTraces(
   const refused: Part[] = [];
   for (const part of members) {
     if (part.role !== "trace" || part.isWithheld === true || part.userAt !== undefined) continue;
-    const apart = conversationSegmentOf(id);
-    const facts = await port.read((outlines) => factsOf(outlines, id, part.contextId), { apart });
+    const facts = await factsOfTrace(port, id, part.contextId);
     if (facts !== undefined && !takes(facts)) refused.push(part);
   }
   return refused;
 }
 
-/** Returns undefined for an erased trace. */
+/** Takes a traced conversation and one of its traces. Returns undefined for an erased trace. */
+export function factsOfTrace(
+  port: ErasurePort,
+  id: string,
+  traceId: string,
+): Promise<TraceFacts | undefined> {
+  return port.read((outlines) => factsOf(outlines, id, traceId), { apart: conversationSegmentOf(id) });
+}
+
 async function factsOf(port: ConversationPort, id: string, traceId: string): Promise<TraceFacts | undefined> {
   const [first] = await sampleOf(port, traceId);
   if (first === undefined) return undefined;
