@@ -34,7 +34,7 @@ export async function* eraseConversations(
   let isFinished = false;
   if (erasure.request.dryRun !== true) {
     isFinished = yield* cleanedUp(erasure, port.moves.noting(erasure, found.chats, record(erasure, found)));
-    yield* checkRest(erasure, isFinished);
+    yield* checkRest(found, isFinished);
   }
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,
@@ -68,11 +68,11 @@ async function* decide(erasure: Erasure, found: Subject): AsyncGenerator<Erasure
 }
 
 /** Adds gaps for what has come meanwhile, and for what an earlier attempt has left unfinished. */
-async function* checkRest(erasure: Erasure, isFinished: boolean): AsyncGenerator<ErasureEvent, void> {
-  const { port, request } = erasure;
+async function* checkRest(found: Subject, isFinished: boolean): AsyncGenerator<ErasureEvent, void> {
+  const { port, request } = found.erasure;
   const { user, prefix = "" } = request;
   if (user !== undefined)
-    for (const id of yield* leftChats(erasure, user))
+    for (const id of yield* leftChats(found, user))
       port.gaps.add(`${id} still names this user; repeat the erasure`);
   if (!isFinished) return;
   // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.

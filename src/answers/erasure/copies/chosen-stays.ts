@@ -60,6 +60,8 @@ export class ChosenStays {
     for (const copy of chosen.copies)
       if (copy.kind !== "shared" || takesRelated(erasure.request))
         erasure.port.gaps.add(copyGap(erasure.port, copy));
+    if (takesRelated(erasure.request) && erasure.discloses !== true)
+      for (const { gap } of chosen.stays) if (gap !== undefined) erasure.port.gaps.add(gap);
     return chosen;
   }
 

@@ -20,7 +20,7 @@ export interface SameName {
   readonly namesakes: readonly Row[];
   /** The oldest first. Those without a sequence are not stored yet. */
   readonly links: readonly ChatLink[];
-  /** The contexts that may have got the user's words since an earlier erasure. */
+  /** The contexts that may be the user's, such as those that may have got the user's words since an earlier erasure. */
   readonly stays?: readonly Stay[];
 }
 

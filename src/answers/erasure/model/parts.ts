@@ -23,6 +23,8 @@ export interface Stay {
   readonly why: string;
   /** Set if the reason is about some of its entries only. */
   readonly usersEntries?: UsersEntries;
+  /** Set if the list has it for the user. It makes the erasure incomplete, unless the request keeps what is related. */
+  readonly gap?: string;
 }
 
 /** Entries outside its chats that are known to be the subject's. `shared` ones have other contents too, as a fork does. */

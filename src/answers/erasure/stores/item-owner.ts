@@ -98,8 +98,7 @@ function isOwner({ id, affixes }: LabelReading, { outer, inner, isKey }: Place):
   if (inner.some((label) => /^(?:users|members)$/i.test(label)) || namesPerson(inner)) return false;
   // A UUID after a user's is usually that of a thread.
   if (outer.some(isPeer) || (!uuid.test(id) && inner.some(isPeer))) return false;
-  const isDistinctive = !isPlainWord(id) && !/^\d+$/.test(id);
-  if (isDistinctive || isTagged(personWord)) return true;
+  if (isDistinctiveId(id) || isTagged(personWord)) return true;
   if (isKey) return outer.every(isKindLabel) && isTagged(profileWord);
   return !isKindLabel(id) && (outer.every(isKindLabel) || isTagged(/^memor(?:y|ies)$/));
 }
@@ -110,6 +109,11 @@ function namesPerson(labels: readonly string[]): boolean {
     const words = [labels[at - 1] ?? "", ...(/[\d@]/.test(label) ? wordsOfLabel(label) : [])];
     return !isKindLabel(label) && words.some((word) => personWord.test(word.toLowerCase()));
   });
+}
+
+/** False for a number or a plain word, which an order or a team may have too. */
+export function isDistinctiveId(id: string): boolean {
+  return !isPlainWord(id) && !/^\d+$/.test(id);
 }
 
 function isPlainWord(id: string): boolean {

@@ -31,6 +31,7 @@ import {
 } from "../model/chat.ts";
 import { hasPassedOn, hasPassedOnWithoutLink } from "./passed-on.ts";
 import { planOf } from "./plan.ts";
+import { stayOfScope } from "./scoped-chats.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Erasure, ListedChat } from "../model/port.ts";
 import { missingScopes } from "../model/scopes.ts";
@@ -92,6 +93,9 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
     return { plan: { ...plan, otherUsers }, users, isNamed: twins.length === 0 || users.includes(user) };
   };
   const conversations = await lookUpLanes.all([id, ...twins].map((each) => () => conversationOf(each)));
+  const scoped = await stayOfScope(port, user, conversations);
+  if (scoped !== undefined)
+    return await chatOf(erasure, id, [], { namesakes: [], links: [], stays: [scoped] }, []);
   const withoutSpared = ({ plan, ...rest }: ChatConversation): ChatConversation => {
     const otherUsers = (plan.otherUsers ?? []).filter(
       (other) => !(plan.keepsTraces && spared.has(digestOf(other))),

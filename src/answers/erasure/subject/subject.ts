@@ -16,7 +16,7 @@ import { reportHiddenRecords } from "./hidden-records.ts";
 import { requireOneApplication, requireOneGroup, withCheckedPrefix } from "./one-person.ts";
 import { lookUpLanes } from "../model/reads.ts";
 import { usersIn } from "../model/conversation-users.ts";
-import { hasWithheldPart, wholeContextsOf } from "../model/parts.ts";
+import { contextsOf, hasWithheldPart, wholeContextsOf } from "../model/parts.ts";
 import { leadsNowhere } from "./plan.ts";
 
 /** Each is a question to the catalog. Further traces count as staying. */
@@ -93,9 +93,15 @@ async function* planChats(erasure: Erasure, speaker?: string): AsyncGenerator<Er
   return chats;
 }
 
-/** Returns the user's chats after their erasure. With `onlyTraces` the stored ones are meant to stay. */
-export async function* leftChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, string[]> {
-  const listed = yield* listChats(erasure, user);
+/** Returns the user's chats after their erasure, except those with a gap of their own. With `onlyTraces` the stored ones are meant to stay. */
+export async function* leftChats(
+  { erasure, chosen }: Subject,
+  user: string,
+): AsyncGenerator<ErasureEvent, string[]> {
+  const reported = contextsOf(chosen.stays.filter(({ gap }) => gap !== undefined));
+  const listed = (yield* listChats(erasure, user)).filter(({ id, twins }) =>
+    reported.isDisjointFrom(new Set([id, ...twins])),
+  );
   if (erasure.request.onlyTraces !== true) return listed.map(({ id }) => id);
   const chats = await Array.fromAsync(chatsOfUser(erasure, listed, user));
   return plansOf(chats).flatMap(({ id, parts }) => (parts.some(({ isErased }) => !isErased) ? id : []));

@@ -1,0 +1,65 @@
+/** The `scope` of a conversation of Pydantic AI may be a person or a team. */
+
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { startInProcessServer } from "../support/in-process-server.ts";
+import { patienceMs } from "../support/until.ts";
+import { entriesWith } from "./erasing.ts";
+import { erasedBy } from "./erasure-events.ts";
+
+setDefaultTimeout(4 * patienceMs);
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+afterAll(() => server[Symbol.asyncDispose]());
+const client = createLedgerClient({ url: server.url });
+
+/** The conversation's name is also the word in its message. */
+async function save(name: string, scope: string, user?: string): Promise<string> {
+  const id = `pydantic/conversations/${name}`;
+  const message = { kind: "request", parts: [{ part_kind: "user-prompt", content: `about ${name}` }] };
+  const head = crypto.randomUUID();
+  await client.append(id, `message:${head}`, { parent: null, message });
+  const metadata = user === undefined ? {} : { user_id: user };
+  await client.append(id, "record", { conversation_id: name, head_id: head, scope, metadata });
+  return id;
+}
+
+const left = (name: string): Promise<number> => entriesWith(client, `about ${name}`);
+
+test.each(["7", "sales"])("a chat with only the scope %s stays, and the erasure says so", async (user) => {
+  const team = await save(`team-${user}`, user);
+  await save(`own-${user}`, user, user);
+  const request = { user, prefix: "pydantic/" };
+  for (const _ of ["first", "repeated"]) {
+    const { complete, gaps, stays } = await erasedBy(client, request);
+    expect([complete, gaps]).toEqual([false, [expect.stringContaining(`erase --conversation ${team}`)]]);
+    expect(Object.keys(stays)).toEqual([team]);
+  }
+  expect(await erasedBy(client, { ...request, related: false })).toMatchObject({ complete: true });
+  expect([await left(`team-${user}`), await left(`own-${user}`)]).toEqual([1, 0]);
+  expect(await erasedBy(client, { ...request, also: [team] })).toEqual({
+    complete: true,
+    gaps: [],
+    stays: {},
+  });
+  expect(await left(`team-${user}`)).toBe(0);
+});
+
+test("a scope that no team has by chance is the user", async () => {
+  await save("mail", "ann@example.com");
+  expect(await erasedBy(client, { user: "ann@example.com" })).toEqual({
+    complete: true,
+    gaps: [],
+    stays: {},
+  });
+  expect(await left("mail")).toBe(0);
+});
+
+test("a person's copy lacks a team's chat", async () => {
+  await save("board", "8");
+  await save("diary", "8", "8");
+  let copy = "";
+  await client.exportUser("8", (_, data) => (copy += new TextDecoder().decode(data)), {
+    prefix: "pydantic/",
+  });
+  expect([copy.includes("about diary"), copy.includes("about board")]).toEqual([true, false]);
+});
