@@ -1,7 +1,7 @@
 import type { Client } from "@connectrpc/connect";
 import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import type { SendCall } from "./call.js";
-/** One entry by its sequence, with its parts if the caller may read it; a range with both ends inclusive; or the whole context. */
+/** One entry by its sequence, with its parts; a range with both ends inclusive; or the whole context. */
 export type ErasedEntries = number | bigint | {
     readonly from: number | bigint;
     readonly to?: number | bigint;

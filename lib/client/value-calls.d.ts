@@ -47,8 +47,8 @@ export interface ValueCalls {
 type Calls = Pick<LedgerClient, "get" | "last" | "erase">;
 type PutCalls = Pick<LedgerClient, "appendBatch" | "why">;
 export declare function valueCalls(ledger: Calls & PutCalls): ValueCalls & Pick<ErasureCalls, "erase">;
-/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onUnread` gets the reason. */
-export declare function rangesOfSequence(ledger: Calls, contextId: string, sequence: bigint, how: CallOptions, onUnread?: (reason: string) => Promise<void>): Promise<{
+/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onDamage` gets the reason if it is damaged. */
+export declare function rangesOfSequence(ledger: Calls, contextId: string, sequence: bigint, how: CallOptions, onDamage?: (reason: string) => Promise<void>): Promise<{
     from: bigint;
     to: bigint;
 }[]>;

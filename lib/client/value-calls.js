@@ -137,7 +137,7 @@ async function eraseRanges(ledger, contextId, ranges, { attachmentsOf, ...option
         attachments: [...earlier.attachments, ...answer.attachments],
     }));
 }
-export async function rangesOfSequence(ledger, contextId, sequence, how, onUnread) {
+export async function rangesOfSequence(ledger, contextId, sequence, how, onDamage) {
     try {
         const [entry] = await ledger.last(contextId, { ...how, before: sequence + 1n, limit: 1 });
         // An entry that only poses as a split value has no parts.
@@ -145,11 +145,12 @@ export async function rangesOfSequence(ledger, contextId, sequence, how, onUnrea
             return await rangesOfValue(ledger, contextId, entry, how);
     }
     catch (error) {
-        // Who may erase need not be allowed to read, and what is damaged can be erased.
+        // What is damaged can be erased. For a caller who may not read, the server looks for parts.
         const { code, message } = readFailure(error);
         if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS")
             throw error;
-        await onUnread?.(message);
+        if (code === "DATA_LOSS")
+            await onDamage?.(message);
     }
     return [{ from: sequence, to: sequence }];
 }

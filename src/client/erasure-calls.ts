@@ -4,7 +4,7 @@ import type { CompactResponse, EraseResponse, ErasureService } from "../gen/conv
 import type { SendCall } from "./call.ts";
 import { randomKey } from "./random-id.ts";
 
-/** One entry by its sequence, with its parts if the caller may read it; a range with both ends inclusive; or the whole context. */
+/** One entry by its sequence, with its parts; a range with both ends inclusive; or the whole context. */
 export type ErasedEntries =
   | number
   | bigint

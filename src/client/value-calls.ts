@@ -235,13 +235,13 @@ async function eraseRanges(
   }));
 }
 
-/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onUnread` gets the reason. */
+/** Like `rangesOfValue`. An entry that cannot be read goes alone, and `onDamage` gets the reason if it is damaged. */
 export async function rangesOfSequence(
   ledger: Calls,
   contextId: string,
   sequence: bigint,
   how: CallOptions,
-  onUnread?: (reason: string) => Promise<void>,
+  onDamage?: (reason: string) => Promise<void>,
 ): Promise<{ from: bigint; to: bigint }[]> {
   try {
     const [entry] = await ledger.last(contextId, { ...how, before: sequence + 1n, limit: 1 });
@@ -249,10 +249,10 @@ export async function rangesOfSequence(
     if (entry?.sequence === sequence && unlessThrown(() => partListOf(entry)) !== undefined)
       return await rangesOfValue(ledger, contextId, entry, how);
   } catch (error) {
-    // Who may erase need not be allowed to read, and what is damaged can be erased.
+    // What is damaged can be erased. For a caller who may not read, the server looks for parts.
     const { code, message } = readFailure(error);
     if (code !== "PERMISSION_DENIED" && code !== "DATA_LOSS") throw error;
-    await onUnread?.(message);
+    if (code === "DATA_LOSS") await onDamage?.(message);
   }
   return [{ from: sequence, to: sequence }];
 }

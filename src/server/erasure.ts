@@ -5,6 +5,7 @@ import { evaluationsOf } from "../answers/erasure/copies/outside-evaluations.ts"
 import { linkingEraser } from "../answers/erasure/links/linking-eraser.ts";
 import { startMarkerExpiry } from "../answers/erasure/late/marker-expiry.ts";
 import { ServerErasurePort, type ServerPortParts } from "../answers/erasure/server-port.ts";
+import { keepingValuesWhole } from "../answers/erasure/whole-values.ts";
 import { patiently } from "../answers/export/patience.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import { anonymous } from "../record/access/caller.ts";
@@ -73,7 +74,10 @@ export function erasureFeature(
     },
     services: [
       erasureService(
-        withAttachments(linkingEraser(eraseEntries, notes, log), { ...readers, notes }),
+        keepingValuesWhole(
+          withAttachments(linkingEraser(eraseEntries, notes, log), { ...readers, notes }),
+          ledger,
+        ),
         conversations,
         local,
       ),

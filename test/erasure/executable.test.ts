@@ -185,14 +185,14 @@ test("erasing a split value erases its parts, and nothing between", async () => 
   expect((await client.last("apart", { before: 5n })).map(({ key }) => key)).toEqual(["", "kept", "", ""]);
 });
 
-test("who may not read still erases, and is told that parts would stay", async () => {
+test("who may not read still erases", async () => {
   await using guarded = await startGuarded();
   await guarded.admin.append("c", "k", "a");
   const env = { CONVERGE_LEDGER_URL: guarded.url, CONVERGE_LEDGER_TOKEN: await guarded.issue("erase:c") };
   expect(await runExecutable(["erase", "c@1"], { cwd: folder.path, env })).toMatchObject({
     code: 0,
     stdout: expect.stringContaining("erased entry 1"),
-    stderr: expect.stringContaining("its parts stay"),
+    stderr: "",
   });
   await expect(run("erase", "absent@1")).rejects.toThrow("absent");
 });

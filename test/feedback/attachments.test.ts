@@ -224,3 +224,20 @@ test("an output stays until the last line with its result goes", async () => {
   await admin.eraseValue(id, second);
   expect(await outputsOf(id)).toEqual([]);
 });
+
+test("who may not read cannot leave the parts of a large value behind", async () => {
+  const { sequence } = await admin.put("files/large", "k", "a".repeat(4_300_000));
+  const blind = await clientWith("erase:files/large");
+  const stored = async (): Promise<number> =>
+    (await Array.fromAsync(admin.get("files/large"))).filter(({ key }) => /^(?:k$|parts:)/.test(key)).length;
+  await expect(blind.erase("files/large", sequence)).rejects.toThrow("whose parts would stay");
+  expect(await run(["erase", `files/large@${sequence}`], ["erase:files/large"])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("erase the range from 1 to 5"),
+  });
+  expect(await stored()).toBe(6);
+  await blind.erase("files/large", { from: 1, to: 5 });
+  await blind.erase("files/large", sequence);
+  expect(await stored()).toBe(0);
+  await expect(blind.erase("files/other", 1)).rejects.toThrow("erase:files/other");
+});

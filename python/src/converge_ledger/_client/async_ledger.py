@@ -798,7 +798,7 @@ class AsyncLedger:
     async def erase(self, context: str, entries: erasure.ErasedEntries, *, reason: str = "") -> erasure.Erasure:
         """Destroys the contents of one entry, a `range` or "all", and keeps their hashes. All readers see `reason`.
 
-        One entry goes with its parts, if the caller may read it.
+        One entry goes with its parts. If it has any, that needs the scope to read it.
         """
         ranges: Sequence[erasure.ErasedEntries] = [entries]
         if isinstance(entries, int) and not isinstance(entries, bool) and entries >= 1:
