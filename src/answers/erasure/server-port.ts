@@ -24,6 +24,7 @@ import { countEntries } from "../scan/count.ts";
 import type { ScanPool } from "../scan/scan-pool.ts";
 import { type ScanCall, scanEntries } from "../scan/scan.ts";
 import type { Searcher } from "../search/searcher.ts";
+import type { CallerIndex } from "../../indexes/search/index-port.ts";
 import type { Selection } from "../../indexes/search/selection.ts";
 import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
@@ -180,6 +181,22 @@ export class ServerErasurePort implements ErasurePort {
   async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
     const index = this.#entries.indexOfRecords(user, await this.attributeNames());
     yield* this.#scan({ ...this.call, index }, { prefix, where: { key: recordKeys } });
+  }
+
+  firstParts(isWanted: (contextId: string, sequence: number) => boolean): AsyncGenerator<FoundEntry, void> {
+    const selected = { where: { "meta.part": "1" } };
+    const all = this.#entries.indexFor(testOfFilters(selectionOf(selected).filters));
+    // Each has a mebibyte, so the others are not read.
+    const locate: CallerIndex["locate"] = async (...query) => {
+      const located = await all.locate(...query);
+      return (
+        located && {
+          ...located,
+          ranges: located.ranges.filter(({ contextId, from }) => isWanted(contextId, from)),
+        }
+      );
+    };
+    return this.#scan({ ...this.call, index: { ...all, locate } }, selected);
   }
 
   async *logsNaming(chatId: string, serviceId: string): AsyncGenerator<FoundEntry, void> {

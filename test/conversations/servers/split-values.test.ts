@@ -1,6 +1,7 @@
 /** Conversations whose values `put` has split. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { partListType, splitValue } from "../../../src/client/split-value.ts";
 import { shares } from "../../../src/core/memory-shares.ts";
@@ -9,6 +10,7 @@ import { startInProcessServer } from "../../support/in-process-server.ts";
 import { casesOfTier } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli, traceContext } from "../erasing.ts";
+import { erasedBy } from "../erasure-events.ts";
 import { sendSpan } from "../expiring-traces.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -87,6 +89,47 @@ test("an interrupted put is in no list of chats, but is erased with the user tha
   expect(await isErased("interrupted/1")).toBe(false);
   await client.eraseUser("cy", { prefix: "interrupted/" });
   expect(await isErased("interrupted/1")).toBe(true);
+});
+
+async function interruptPut(contextId: string, payload: object): Promise<void> {
+  const entries = await Array.fromAsync(splitValue({ key: "interrupted", payload }));
+  await client.appendBatch(contextId, entries.slice(0, 2));
+}
+
+test("a chat whose interrupted put has not reached its user makes the erasure incomplete", async () => {
+  await interruptPut("cut/1", { messages: [question], userId: "fay" });
+  await interruptPut("cut/file", { photo });
+  await client.put("cut/2", "messages", { messages: [question] });
+  const request = { user: "fay", prefix: "cut/" };
+  expect((await erasedBy(client, request)).gaps).toEqual([
+    expect.stringContaining("erase --from 1 --to 2 cut/1"),
+  ]);
+  await client.erase("cut/1", { from: 1, to: 2 });
+  expect(await erasedBy(client, request)).toMatchObject({ complete: true });
+});
+
+test.each([
+  ["guessed", []],
+  ["declared", ["profiles[{user}]"]],
+])("so does an interrupted put in a %s namespace of a store", async (name, namespaces) => {
+  const prefix = `${name}/langgraph-store/`;
+  const store = new LedgerStore({ client, prefix });
+  await store.put(["profiles"], "42", { name: "Fay" }, false);
+  await store.put(["profiles"], "43", photo, false);
+  for (const id of [`${prefix}profiles/`, `${prefix}users/43/`, "globex/langgraph-store/profiles/"])
+    await interruptPut(id, photo);
+  const request = { user: "42", prefix: `${name}/`, namespaces };
+  for (const _ of ["first", "repeated"])
+    expect(await erasedBy(client, request)).toMatchObject({
+      complete: false,
+      gaps: [expect.stringContaining(`erase --from 8 --to 9 ${prefix}profiles/`)],
+    });
+  await client.erase(`${prefix}profiles/`, { from: 8, to: 9 });
+  expect(await erasedBy(client, request)).toMatchObject({ complete: true });
+  expect([await store.get(["profiles"], "42"), (await store.get(["profiles"], "43"))?.value]).toEqual([
+    null,
+    photo,
+  ]);
 });
 
 test("a chat is listed once its put has ended, also with other entries between the parts", async () => {

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { commandLine } from "../../../core/command-line.ts";
 import { asError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Conversation, PlacedMessage } from "../../../readers/conversation.ts";
@@ -21,6 +20,7 @@ import { findForks } from "../copies/forks.ts";
 import { digestOf, isTraced } from "../model/chat-link.ts";
 import { folderOf } from "../model/names.ts";
 import type { KnownCopy } from "../model/parts.ts";
+import { eraseCommandOf } from "../model/ranges.ts";
 import type { Wording } from "../shared-ids/phrases.ts";
 import {
   type Attachment,
@@ -51,8 +51,7 @@ export async function messageCopiesOf(
   const found = (await findCopies(reader, subject, search)).map((copy) => ({ ...copy, prefix: "" }));
   reader.release();
   const copies = (await port.copies.remember(nameOf(subject), found)).map(({ kind, contextId, from, to }) => {
-    const range = ["--from", `${from}`, "--to", `${to}`, ...(contextId.startsWith("-") ? ["--"] : [])];
-    const command = commandLine(["converge-ledger", "erase", ...range, contextId]);
+    const command = eraseCommandOf(contextId, { from, to });
     const why = `other messages or a thread's state may be lost with it; erase the whole conversation, or only this: ${command}`;
     return { contextId, from, to, whyStays: kind === "shared" ? why : undefined };
   });

@@ -20,6 +20,7 @@ import { SameIds } from "./same-ids.ts";
 import { Stays } from "./stays.ts";
 import { planItems } from "../stores/store-items.ts";
 import { nameUnlinkedTraces } from "../subject/traces-without-pointers.ts";
+import { reportUnfinishedValues } from "./unfinished-values.ts";
 import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "../subject/user-search.ts";
 import { lookUpLanes, mayErase, unlessFailed } from "../model/reads.ts";
@@ -68,6 +69,7 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
     () => unlessFailed(port, port.quotersOf(erased)),
     async () => search && (await sameIds.noteLoneTraces()),
   ]);
+  if (search && erasure.discloses !== true) await reportUnfinishedValues(search, plans, items);
   await nameAdkUsers(port, plans, stays);
   for (const id of forks.all) await stays.add("copy", id, sharesMessages);
   const found = { parts: [...items, ...evaluations], forks: forks.known };

@@ -164,6 +164,8 @@ export interface ErasurePort {
   labelled(labels: readonly string[]): AsyncIterable<string>;
   /** Yields the spans and log records with the prefix that name the user, among others. It may leave out spans with very many attributes. */
   recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
+  /** Yields the first parts of split values, at least those whose place is wanted. `isWanted` must hold for earlier sequences too. It is a scan. */
+  firstParts(isWanted: (contextId: string, sequence: number) => boolean): AsyncIterable<FoundEntry>;
   /** Yields the log records in a service's context that name the chat. It is a scan. */
   logsNaming(chatId: string, serviceId: string): AsyncIterable<FoundEntry>;
   /** Counts the listed chats that name no user; undefined if that is not known. `recent` does not wait for other people's running chats. */

@@ -1,3 +1,5 @@
+import { commandLine } from "../../../core/command-line.ts";
+
 /** Both ends are inclusive. */
 export interface Range {
   readonly from: bigint;
@@ -14,4 +16,9 @@ export function rangesOf(sequences: Iterable<bigint>): Range[] {
     else ranges.push({ from: sequence, to: sequence });
   }
   return ranges;
+}
+
+export function eraseCommandOf(contextId: string, { from, to }: Range): string {
+  const range = ["--from", `${from}`, "--to", `${to}`, ...(contextId.startsWith("-") ? ["--"] : [])];
+  return commandLine(["converge-ledger", "erase", ...range, contextId]);
 }
