@@ -241,3 +241,27 @@ test("who may not read cannot leave the parts of a large value behind", async ()
   expect(await stored()).toBe(0);
   await expect(blind.erase("files/other", 1)).rejects.toThrow("erase:files/other");
 });
+
+test("the titles that quote a message go with it, and other titles stay", async () => {
+  const id = "chats/titled";
+  await admin.append(id, "message", { role: "user", content: "My ferret has a rash since Monday." });
+  await admin.append(id, "message", { role: "assistant", content: "A rash since Monday is harmless." });
+  const titles = [
+    "Ferret care",
+    "My ferret has a ra…",
+    "A rash since Monday",
+    "Re: My ferret has a rash since Monday",
+  ];
+  for (const title of titles) await admin.setTitle(id, title);
+  expect((await run(["erase", `${id}@1`], [`erase:${id}`])).code).toBe(0);
+  expect(await stored(`${id}/@feedback`, feedbackKey, "title")).toEqual([titles[0], titles[2]]);
+});
+
+test("a stored title that quotes the message makes its erasure incomplete", async () => {
+  const [id, head] = ["pydantic/conversations/titled", crypto.randomUUID()];
+  const parts = [{ part_kind: "user-prompt", content: "My ferret has a rash since Monday." }];
+  await admin.append(id, `message:${head}`, { parent: null, message: { kind: "request", parts } });
+  await admin.append(id, "record", { head_id: head, title: "My ferret has a ra…" });
+  const { code, out, err } = await run(["erase", `${id}@1`]);
+  expect([code, out + err]).toEqual([1, expect.stringContaining(`erase --from 2 --to 2 ${id}`)]);
+});

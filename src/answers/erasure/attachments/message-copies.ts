@@ -8,6 +8,8 @@
 import { asError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Conversation, PlacedMessage } from "../../../readers/conversation.ts";
+import { feedbackContextOf } from "../../../readers/feedback/contexts.ts";
+import { readAllFeedback } from "../../../readers/feedback/read.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { sequencesOf } from "../../../readers/formats/otel/trace-reader.ts";
 import type { Span } from "../../../readers/formats/otel/trace.ts";
@@ -21,7 +23,7 @@ import { digestOf, isTraced } from "../model/chat-link.ts";
 import { folderOf } from "../model/names.ts";
 import type { KnownCopy } from "../model/parts.ts";
 import { eraseCommandOf } from "../model/ranges.ts";
-import type { Wording } from "../shared-ids/phrases.ts";
+import { type Wording, wordingOf } from "../shared-ids/phrases.ts";
 import {
   type Attachment,
   attachmentsAt,
@@ -89,7 +91,10 @@ async function findCopies(
   }
   const copies: KnownCopy[] = [];
   for (const each of chat.conversations)
-    copies.push(...(await (isTraced(each) ? tracedCopies : storedCopies)(chat, each)));
+    copies.push(
+      ...(await (isTraced(each) ? tracedCopies : storedCopies)(chat, each)),
+      ...(await titleCopies(chat, each)),
+    );
   // The port's reads need the turn.
   reader.release();
   // The traces may be all that names the chat's user, and their words all that joins them to the stored chat.
@@ -129,24 +134,39 @@ function copiesAt(kind: KnownCopy["kind"], contextId: string, sequences: Iterabl
   return attachmentsAt(contextId, sequences).map((range) => ({ ...range, kind }));
 }
 
-/** Returns the distinctive words of the erased messages that other entries have, by sequence. */
+/** The titles that callers have set, also the replaced ones. */
+async function titleCopies({ reader, words }: ReadChat, { id }: Conversation): Promise<KnownCopy[]> {
+  const contextId = feedbackContextOf(id);
+  const quoting = (await readAllFeedback(reader, contextId)).filter(({ title = "" }) =>
+    words.isQuotedByTitle(title),
+  );
+  return copiesAt(
+    "logs",
+    contextId,
+    quoting.map(({ sequence }) => sequence),
+  );
+}
+
+/** Returns the distinctive words of the erased messages that other entries have, by sequence. `quotes` count as such words. */
 async function wordsIn(
   { reader, subject, words }: ReadChat,
   contextId: string,
+  quotes: readonly Wording[] = [],
 ): Promise<Map<bigint, Wording[]>> {
   const bySequence = new Map<bigint, Wording[]>();
   const values = valueReader((value) => {
     const isSubject = contextId === subject.contextId && value.sequence === subject.sequence;
-    const found = isSubject ? [] : words.distinctiveIn(value.payload);
+    const found = isSubject ? [] : words.distinctiveIn(value.payload, quotes);
     if (found.length > 0) for (const sequence of entriesOf(value)) bySequence.set(sequence, found);
   });
   for await (const entry of reader.entries(contextId, 0n)) values.add(entry);
   return bySequence;
 }
 
-/** Later lists and checkpoints repeat a message. The entry of another message with these words is no copy. */
-async function storedCopies(chat: ReadChat, { id, members }: Conversation): Promise<KnownCopy[]> {
+/** Later lists and checkpoints repeat a message, and a stored title may quote it. The entry of another message with these words is no copy. */
+async function storedCopies(chat: ReadChat, { id, members, title = "" }: Conversation): Promise<KnownCopy[]> {
   const { reader, subject, words } = chat;
+  const quotes = words.isQuotedByTitle(title) ? [wordingOf(title)] : [];
   const rest = (await readConversation(withoutEntry(reader, subject), id, reader.options))?.messages ?? [];
   const repeats = [
     ...rest.filter((each) => words.isIn(each)),
@@ -157,7 +177,7 @@ async function storedCopies(chat: ReadChat, { id, members }: Conversation): Prom
   for (const { contextId } of members) {
     const entriesHere = (messages: readonly PlacedMessage[]): Set<bigint> =>
       new Set(messages.filter((message) => message.contextId === contextId).flatMap(entriesOf));
-    const sequences = entriesHere(repeats).union(await wordsIn(chat, contextId));
+    const sequences = entriesHere(repeats).union(await wordsIn(chat, contextId, quotes));
     copies.push(...copiesAt("shared", contextId, sequences.difference(entriesHere(equal))));
   }
   return copies;

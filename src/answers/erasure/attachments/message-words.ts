@@ -66,12 +66,20 @@ export class MessageWords {
     return { texts: [...texts], beside: ofAnswers.length > 0 ? ofAnswers : keysOf(neighbours) };
   }
 
-  /** Returns the wordings that cannot be in the bytes by chance. */
-  distinctiveIn(payload: Uint8Array): Wording[] {
+  /** Returns the wordings that cannot be in the bytes by chance, of the erased messages and of `quotes`. */
+  distinctiveIn(payload: Uint8Array, quotes: readonly Wording[]): Wording[] {
     const text = ` ${wordingOf(decodeUtf8(payload))} `;
     // In a binary format, a byte of the length may stand before the first word.
-    const rare = [...this.#rivals.keys()].filter(isRare);
+    const rare = [...this.#rivals.keys(), ...quotes].filter(isRare);
     return rare.filter((wording) => text.includes(isDistinctive(wording) ? wording : ` ${wording} `));
+  }
+
+  /** Tells if a title has the erased words, or a piece of them that no other message has, as one that was cut from a question does. */
+  isQuotedByTitle(title: string): boolean {
+    const wording = wordingOf(title);
+    const isQuote = (text: Wording): boolean =>
+      (isRare(wording) && text.includes(wording)) || (isRare(text) && ` ${wording} `.includes(` ${text} `));
+    return this.#rivals.keys().some(isQuote) && !this.others.flatMap(wordingsOf).some(isQuote);
   }
 
   isIn(message: Message): boolean {
