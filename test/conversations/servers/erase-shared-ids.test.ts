@@ -314,6 +314,32 @@ test("log records and feedback go with their user alone", async () => {
   expect(notices).toEqual([expect.stringContaining(`notes on the whole of ${desk.id} stay`)]);
 });
 
+test("a group chat's history in single log records is named, and a greeting is not", async () => {
+  const desk = new Desk();
+  const say = (user: string, content: string): Promise<unknown> => {
+    const attributes = {
+      "event.name": "gen_ai.user.message",
+      "gen_ai.conversation.id": desk.session,
+      "user.id": user,
+    };
+    return send(url, [
+      { body: { content }, attributes, resource: { attributes: { "service.name": desk.service } } },
+    ]);
+  };
+  const question = `My ${desk.service} ferret limps.`;
+  await desk.turn(desk.leaver, greeting);
+  for (const text of ["Hi", question]) await say(desk.leaver, text);
+  for (const text of ["Hi", question, `My ${desk.service} parrot sneezes.`]) await say(desk.other, text);
+  const { stays } = await desk.forget({ dryRun: true });
+  expect(stays).toMatchObject([{ context: desk.id }]);
+  await fetch(`${url}/v1/conversations?user=${desk.leaver}&also=${desk.id}`, { method: "DELETE" });
+  const left = await Array.fromAsync(
+    client.get(desk.id, { key: "log" }),
+    (entry) => entry.json<JsonObject>()["body"],
+  );
+  expect(left).toEqual([{ content: "Hi" }, { content: `My ${desk.service} parrot sneezes.` }]);
+});
+
 test("a title may be any user's, so no user's list has it, and an erasure names it", async () => {
   const desk = new Desk();
   await desk.turn(desk.leaver, own);

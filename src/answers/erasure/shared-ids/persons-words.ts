@@ -5,6 +5,7 @@
  * @module
  */
 
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
@@ -35,6 +36,8 @@ interface Match {
   readonly isWhole: boolean;
   /** The hash of the message, if it is longer than the phrase. */
   readonly messageKey: string;
+  /** True for a whole message in a log record without a trace, which looks the same whether it is new or repeats the history. */
+  readonly mayBeHistory?: boolean;
 }
 
 /** The matches of one turn. Only all turns together give its verdict. */
@@ -141,6 +144,7 @@ export class PersonsWords {
   #findingIn(turn: Turn, texts: Texts): Finding {
     const { questions, answers, listed, all } = texts;
     const matches: Match[] = [];
+    const isSingleRecord = tracePrefixOf(turn.contextId) === undefined;
     for (const message of all) {
       const isOwn = questions.has(message) || answers.has(message);
       for (const phrase of this.#phrasesIn(message)) {
@@ -149,7 +153,7 @@ export class PersonsWords {
         this.#noteAge(phrase, turn);
         // A turn without a user may be the person's own.
         if (isOwn && turn.user === undefined && !isDistinctive(phrase.wording)) continue;
-        matches.push({ phrase, isWhole, messageKey });
+        matches.push({ phrase, isWhole, messageKey, mayBeHistory: isWhole && isSingleRecord });
         if (!isOwn || turn.user === undefined) continue;
         if (isWhole) phrase.isCommon = true;
         else if (answers.has(message)) this.#othersAnswers.add(messageKey);
@@ -161,10 +165,11 @@ export class PersonsWords {
     return { matches, isCopy, hasUser: turn.user !== undefined, hasTexts: all.size > 0 };
   }
 
-  #verdictOfMatch({ phrase, isWhole }: Match): Verdict {
+  #verdictOfMatch({ phrase, isWhole, mayBeHistory = false }: Match): Verdict {
     const { wording, isQuestion, first, isCommon, isEchoed, isSupplied, isOlder } = phrase;
     const isLong = isQuestion && wording.split(" ", longQuestionWords).length === longQuestionWords;
-    if (isCommon) return isLong && !isSupplied && !isOlder ? "doubtful" : "spared";
+    const isTelling = isLong || (mayBeHistory && isDistinctive(wording));
+    if (isCommon) return isTelling && !isSupplied && !isOlder ? "doubtful" : "spared";
     if (isSupplied) return isWhole ? "doubtful" : "spared";
     // The senders' clocks may be wrong.
     if (isOlder) return isWhole || isLong ? "doubtful" : "spared";
