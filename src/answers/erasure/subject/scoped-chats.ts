@@ -39,7 +39,7 @@ export async function stayOfScope(
 async function namesUser(outlines: ConversationPort, { parts }: Plan, user: string): Promise<boolean> {
   for (const { contextId, ranges, role, isWithheld } of parts) {
     if (ranges !== undefined || role === "feedback" || isWithheld === true) continue;
-    for await (const { users, userEntries, owner } of stretchesOf(outlines, contextId, "pydantic-ai"))
+    for await (const { users, userEntries = [], owner } of stretchesOf(outlines, contextId, "pydantic-ai"))
       if (owner === user ? userEntries.some((entry) => entry.user === user) : users.includes(user))
         return true;
   }
