@@ -107,7 +107,6 @@ const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
       isSameCall: true,
       isWhole: true,
       hasOwnUser: true,
-      isSameService: true,
       distanceMs: 40,
     },
   ],

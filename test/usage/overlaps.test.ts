@@ -267,7 +267,7 @@ test.each<[string, Call[], Figures["steps"]]>([
 ])("each attempt of a fallback %s counts once, in the client's conversation", async (_, calls, counts) => {
   for (const order of [calls, calls.toReversed()]) {
     const world = await worldWith(...order);
-    for (const asked of [{}, { user: "user-1" }]) {
+    for (const asked of [{}, { user: "user-1" }, { prefix: "otel/shop/" }, { prefix: chatId }]) {
       const { listed, steps } = await figuresOf(world, asked);
       expect([listed, steps]).toEqual([[chatId], counts]);
     }
@@ -408,10 +408,10 @@ test.each(["acme/otel/", "traces/"])("the same response under %s changes no sum"
   expect(await figuresOf(world)).toMatchObject({ steps: { "model ok": 9, "tool ok": 2 } });
 });
 
-test("a service's prefix has the calls of its chats, and no other service's", async () => {
+test("a service's prefix has the calls of its chats with their bills, and no other service's calls", async () => {
   const other = { ...app, trace: 5, service: "desk", startMs: 5000, tokens: [120, 9] } as const;
   const world = await worldWith({ ...app, tokens: null }, sdk, { ...gateway, session: "request-9" }, other);
-  expect(await figuresOf(world, { prefix: "otel/shop/" })).toEqual({ ...once, cost: undefined });
+  expect(await figuresOf(world, { prefix: "otel/shop/" })).toEqual({ ...once, cost: 0.5 });
   expect(await figuresOf(world, { prefix: "otel/gateway/" })).toMatchObject({ inputTokens: 500, cost: 0.5 });
   expect(await figuresOf(world, { prefix: "otel/" })).toMatchObject({ inputTokens: 620 });
   const withoutTraces = await reportOf([world.call("otel/desk/*")], { prefix: "otel/desk/" });

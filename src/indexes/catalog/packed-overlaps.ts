@@ -9,7 +9,8 @@ import type { Addition, Overlap } from "../../readers/overlaps/overlap.ts";
 import { copyOfStep, packSteps, unpackSteps } from "./packed-steps.ts";
 import type { Packer, Unpacker } from "./packing.ts";
 
-const bits = { isSameCall: 1, isWhole: 2, hasOwnUser: 4, isSameService: 8, hasAdditions: 16 } as const;
+/** Rows up to revision 7 may have the bit 8. */
+const bits = { isSameCall: 1, isWhole: 2, hasOwnUser: 4, hasAdditions: 16 } as const;
 
 /** `rowId` is the id of the row that has them. */
 export function packOverlaps(packer: Packer, overlaps: readonly Overlap[], rowId: string): void {
@@ -20,7 +21,6 @@ export function packOverlaps(packer: Packer, overlaps: readonly Overlap[], rowId
       (overlap.isSameCall ? bits.isSameCall : 0) |
         (overlap.isWhole ? bits.isWhole : 0) |
         (overlap.hasOwnUser ? bits.hasOwnUser : 0) |
-        (overlap.isSameService ? bits.isSameService : 0) |
         (additions.length > 0 ? bits.hasAdditions : 0),
     );
     packer.ids([id, ...contexts], rowId);
@@ -51,7 +51,6 @@ export function unpackOverlaps(unpacker: Unpacker, rowId: string): Overlap[] {
       isSameCall: (flags & bits.isSameCall) !== 0,
       isWhole: (flags & bits.isWhole) !== 0,
       hasOwnUser: (flags & bits.hasOwnUser) !== 0,
-      isSameService: (flags & bits.isSameService) !== 0,
       distanceMs,
     });
   }

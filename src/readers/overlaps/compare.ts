@@ -55,7 +55,6 @@ export function overlapOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTe
     isSameCall: pairs.length > 0,
     isWhole: copies.length === own.row.steps.length,
     hasOwnUser: own.row.users.some((user) => !other.row.users.includes(user)),
-    isSameService: other.side === "lone" && own.service === other.service,
     distanceMs: found.distanceMs,
   };
 }

@@ -23,8 +23,6 @@ export interface Overlap {
   readonly isWhole: boolean;
   /** True if the row names a user whom the other conversation does not name. */
   readonly hasOwnUser: boolean;
-  /** True if the other conversation is a trace of the row's own service. */
-  readonly isSameService: boolean;
   /** The time between the two tellings. */
   readonly distanceMs: number;
 }
@@ -72,7 +70,7 @@ export function isDuplicate(row: OverlappingRow, scope: OverlapScope): boolean {
   return overlaps.length > 1 && copies.size > 0 && copies.size === row.steps.length;
 }
 
-/** `base` gives a step with the facts that it has from elsewhere. */
+/** A conversation has its additions in any scope. `base` gives a step with the facts that it has from elsewhere. */
 export function countedStepsOf(
   { steps, twins, overlaps = [] }: OverlappingRow,
   scope: OverlapScope,
@@ -89,8 +87,7 @@ export function countedStepsOf(
       if (step !== undefined && !(keepsQuestions && step.kind === "user")) copies.add(step);
     }
     const told = new Map<StepRow, StepRow[]>();
-    const additions = overlap.isSameService || isIn(overlap, scope) ? overlap.additions : [];
-    for (const { position, copy, isAttempt } of additions) {
+    for (const { position, copy, isAttempt } of overlap.additions) {
       const step = steps[position];
       if (step === undefined) continue;
       const { user, agent, labels } = step;
@@ -108,12 +105,8 @@ export function withAttempts(steps: readonly StepRow[], attempts: CountedSteps["
   return steps.flatMap((step) => [...(attempts.get(step) ?? []), step]);
 }
 
-function countsInOther(overlap: Overlap, scope: OverlapScope): boolean {
-  return isIn(overlap, scope) && !(scope.isByUser && overlap.hasOwnUser);
-}
-
-function isIn({ id, contexts }: Overlap, { includes }: OverlapScope): boolean {
-  return includes(id) || contexts.every(includes);
+function countsInOther({ id, contexts, hasOwnUser }: Overlap, { includes, isByUser }: OverlapScope): boolean {
+  return (includes(id) || contexts.every(includes)) && !(isByUser && hasOwnUser);
 }
 
 function withAddition(step: StepRow, copy: StepRow): StepRow {
