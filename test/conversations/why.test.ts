@@ -190,7 +190,8 @@ const everyRun = [
 test.each(
   withRepeats(
     everyRun,
-    traceRecordingNames().filter((name) => !everyRun.includes(name) && name !== "litellm"),
+    // LiteLLM has no spans of tools, and its histories mark no result as a failure.
+    traceRecordingNames().filter((name) => !everyRun.includes(name) && !name.startsWith("litellm")),
   ),
 )("%s: the failed tool leads to its call and to the request of its turn, and back", async (name) => {
   const prefix = `recorded-${name.replaceAll("+", "_")}/`;
