@@ -41,6 +41,7 @@ function withUser({ id, word, sample }: Copy): Sample {
 }
 
 const tracedWithoutUser = [
+  "gateways.mlflow",
   "invoice.instructor+langfuse",
   "orders.adk",
   "orders.adk+schema-1",
@@ -51,17 +52,20 @@ const files = recordingsWith(
   "twins.adk",
   "history.langgraph-edited",
   "refunds.mastra",
-).filter(({ scenario, name }) => !tracedWithoutUser.includes(`${scenario}.${name}`));
+).filter(({ scenario, setup }) => !tracedWithoutUser.includes(`${scenario}.${setup}`));
+/** A gateway that names the user in traces of its own is a second application. */
+const inTwoApplications = /^gateways\.litellm.*\+apart/;
 test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))(
   "%s has the messages that show has, once",
   async (name, file) => {
-    const prefix = `${name.replaceAll("+", ".")}/`;
+    const root = `${name.replaceAll("+", ".")}/`;
     const [person, other] = [
-      await recordingFor(file, prefix, "same ids"),
-      await recordingFor(file, prefix, "other ids"),
+      await recordingFor(file, root, "same ids"),
+      await recordingFor(file, root, "other ids"),
     ];
     for (const copy of [person, other]) await storeSample(url, withUser(copy));
     const shown = await client.conversation(person.id);
+    const prefix = inTwoApplications.test(name) ? person.id.replace(/[^/]+$/, "") : root;
     const copy = await copyOf(client, shown.user, { prefix });
     const { conversations } = copy.files.json("index.json") as {
       conversations: { id: string; json: string }[];
@@ -85,6 +89,19 @@ test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))
     expect(copy.files.text()).not.toContain(other.word);
   },
 );
+
+test("a gateway's own traces of the user are in the copy of all applications, and none of a neighbour", async () => {
+  const [file, prefix] = [{ scenario: "gateways", name: "litellm+apart" }, "relayed/"];
+  const person = await recordingFor(file, prefix, "same ids");
+  const other = await recordingFor(file, prefix, "other ids");
+  for (const { sample } of [person, other]) await storeSample(url, sample);
+  await expect(copyOf(client, "user-42", { prefix })).rejects.toThrow("in each of 2 applications");
+  const { files: copy, report } = await copyOf(client, "user-42", { prefix, allApplications: true });
+  // The chat, and a trace for each of its seven requests.
+  expect(report).toMatchObject({ complete: true, conversations: 8 });
+  expect(copy.text()).toContain(person.word);
+  expect(copy.text()).not.toContain(other.word);
+});
 
 test("a delegate's run of Pydantic AI that has a history of its own is in its chat", async () => {
   const [id, sample] = sampleOf({ scenario: "nursery", name: "pydantic-ai-steps" });
