@@ -23,8 +23,10 @@ import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts"
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { type MessageSpends, messageSpends, pricedStepOf } from "./message-spends.ts";
 import { addressOf, type Message, type Part, type Tokens, toolDurationOf } from "./message.ts";
+import { countedSteps, shownSteps } from "./overlaps/chat-additions.ts";
+import type { StoredAdditions } from "./overlaps/stored-additions.ts";
 import { stepsOf } from "./steps.ts";
-import { joinedSummary, lineOf, unsigned } from "./summary.ts";
+import { joinedSummary, lineOf, ownTimesOf, summaryOfSteps, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
 import { joinedChat, stepsOfHalves } from "./twins/chat.ts";
 import { joinedSteps, orderedHalves } from "./twins/step-pairs.ts";
@@ -59,21 +61,36 @@ export function transcriptItems(conversation: Conversation): Iterable<Transcript
 export function responsesOf(
   halves: readonly Conversation[],
   pricer: Pricer = withoutEstimates,
+  additions: readonly StoredAdditions[] = [],
 ): Generator<ReadConversationResponse, void> | undefined {
-  const priced = pricedChatOf(halves, pricer);
+  const priced = pricedChatOf(halves, pricer, additions);
   return priced && responsesWith(priced.chat, priced.summary, transcriptItems(priced.chat), priced.spends);
 }
 
-/** Joins the halves of one chat, and sums it. Returns undefined for none. */
-export function pricedChatOf(halves: readonly Conversation[], pricer: Pricer): PricedChat | undefined {
+/** Joins the halves of one chat, and sums it with the `additions` of its halves. Returns undefined for none. */
+export function pricedChatOf(
+  halves: readonly Conversation[],
+  pricer: Pricer,
+  additions: readonly StoredAdditions[] = [],
+): PricedChat | undefined {
   const chat = joinedChat(halves);
   if (chat === undefined) return undefined;
   const steps = stepsOf(chat);
   const joined = halves.length > 1 ? joinedSteps(stepsOfHalves(halves)) : undefined;
   const lines = orderedHalves(halves).map((half) => lineOf(half, half === chat ? steps : undefined));
   const summary = joinedSummary(lines, joined ?? []);
-  summary.spend = spendOf(pricer, (joined ?? steps).map(pricedStepOf));
-  return { chat, summary, spends: messageSpends(steps, pricer) };
+  if (additions.length === 0) {
+    summary.spend = spendOf(pricer, (joined ?? steps).map(pricedStepOf));
+    return { chat, summary, spends: messageSpends(steps, pricer) };
+  }
+  const counted = countedSteps(halves, additions);
+  const whole = summaryOfSteps(summary, {
+    steps: counted,
+    spent: counted,
+    timesMs: ownTimesOf(lines, counted),
+  });
+  whole.spend = spendOf(pricer, counted);
+  return { chat, summary: whole, spends: messageSpends(shownSteps(steps, additions), pricer) };
 }
 
 function* responsesWith(

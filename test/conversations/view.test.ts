@@ -116,6 +116,7 @@ async function viewOf(world: CatalogWorld, reader: ChatReader, id: string, sourc
   const call = {
     reader,
     latestOf: (each: string) => latestOf(world.ledger, each),
+    additionsOf: () => Promise.resolve([]),
     pricer: await world.call().prices.load(),
   };
   return await readView(call, id, create(ViewRequestSchema, { source }));

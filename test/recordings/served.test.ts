@@ -43,9 +43,10 @@ const files = withRepeats(
 
 test.each(files.map(sampleOf))("%s is counted as it is listed and shown", async (id, sample) => {
   await storeSample(url, sample);
+  // Only the count waits until the catalog has read the traces of a gateway.
+  const counted = await countedFacts(id);
   const shown = await client.conversation(id);
   const { conversations: listed } = await client.conversations({ prefix: id });
-  const counted = await countedFacts(id);
   expect(shown).toMatchObject(counted);
   expect(listed.find((each) => each.id === id)).toMatchObject(counted);
 });

@@ -8,6 +8,7 @@
 import type { Backlog, CatalogView, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
 import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
 import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
+import { overlapsAt, placesOf } from "../../readers/overlaps/stored-additions.ts";
 import type { Row, RowGap } from "../../readers/rows/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
@@ -294,9 +295,14 @@ export class StepCount {
     }
   }
 
-  /** The count of one context has no other conversation in it. */
+  /** The count of one context has no other conversation in it, and takes only their additions. */
   async #withOverlaps<Found extends Half>(half: Found): Promise<Found> {
-    if (!this.#part.reader.selection.contexts.isPrefix) return half;
+    if (!this.#part.reader.selection.contexts.isPrefix) {
+      const { call, slot } = this.#part.options;
+      const stored =
+        (await call.catalog?.additions({ ...slot.reading, ledger: call.ledger }, [half.id])) ?? [];
+      return stored.length === 0 ? half : { ...half, overlaps: overlapsAt(placesOf(half.steps), stored) };
+    }
     if (half.source === "otel") {
       const service = half.id.slice(0, half.id.lastIndexOf("/"));
       const mayOverlap = tracePrefixOf(half.id) !== undefined || service !== (this.#firstService ??= service);

@@ -5,7 +5,7 @@
  */
 
 import type { ViewQuery } from "../../indexes/catalog/catalog-port.ts";
-import { chatIdOf } from "../../indexes/catalog/relatives.ts";
+import { chatIdOf, chatNameOf } from "../../indexes/catalog/relatives.ts";
 import { rowFlags } from "../../record/store/catalog-store.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
@@ -48,7 +48,7 @@ export class StepFilter {
   readonly #until: StepTime | undefined;
   /** Most counts select by kind, so those filters are applied once to each kind. Undefined for all. */
   readonly #kinds: readonly StepRow["kind"][] | undefined;
-  readonly #idTests: Test<Chat>[] = [];
+  readonly #idTests: Test<Pick<Chat, "id" | "twins">>[] = [];
   readonly #userTests: Test<StepValue>[] = [];
   readonly #sourceTests: Test<StepValue>[] = [];
   readonly #stepTests: ((step: StepRow, chat: Chat) => boolean)[] = [];
@@ -120,9 +120,18 @@ export class StepFilter {
 
   /** `isByUser` is true if something else than the filters selects a user. */
   overlapScope(isByUser: boolean): OverlapScope {
+    const named = this.#valuesOf("step.conversation");
     return {
       includes: (id) => this.includes(id),
       isByUser: isByUser || this.#valuesOf("step.user") !== undefined,
+      leavesOut:
+        named &&
+        ((id, own) => {
+          // Any further id with the same name may be another half of that conversation.
+          const further = named.filter((each) => each !== own.id && !own.twins.includes(each));
+          const twins = further.filter((each) => chatNameOf(each) === chatNameOf(id));
+          return !this.#idTests.every((test) => test({ id, twins }));
+        }),
     };
   }
 
@@ -217,7 +226,7 @@ function labelTest(filter: FieldFilter, read: (step: StepRow) => readonly string
 }
 
 /** A chat matches by the id of either half, and by the last part of that. */
-function idTest(filter: FieldFilter): Test<Chat> {
+function idTest(filter: FieldFilter): Test<Pick<Chat, "id" | "twins">> {
   const [test, negates] = [valueTest(filter), isNegated(filter)];
   const matches = (id: string): boolean => test(id, "string") || test(conversationSegmentOf(id), "string");
   return ({ id, twins }) => (matches(id) || twins.some(matches)) !== negates;

@@ -20,6 +20,7 @@ import type {
 import { messageIndexer } from "../../readers/feedback/targets.ts";
 import type { Format } from "../../readers/formats/recognise.ts";
 import { conversationIdOf, membersOf } from "../../readers/members.ts";
+import type { StoredAdditions } from "../../readers/overlaps/stored-additions.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import { type PricedChat, pricedChatOf } from "../../readers/transcript.ts";
 import { turnsOf } from "../../readers/turns.ts";
@@ -32,6 +33,8 @@ export interface ViewCall {
   readonly reader: ChatReader;
   /** As {@link latestOf}. */
   readonly latestOf: (contextId: string) => Promise<bigint>;
+  /** Takes the ids of a chat's halves. */
+  readonly additionsOf: (ids: string[]) => Promise<StoredAdditions[]>;
   readonly pricer: Pricer;
 }
 
@@ -111,21 +114,30 @@ export async function latestOf(ledger: Pick<LedgerApi, "describe">, contextId: s
   }
 }
 
+/** Reads the chat of a member, with what other conversations add to its steps. Rejects with LedgerError. */
+export async function readShownChat(
+  { reader, additionsOf }: ViewCall,
+  contextId: string,
+): Promise<{ halves: Conversation[]; additions: StoredAdditions[]; keptBytes: number }> {
+  const { halves, keptBytes } = await reader.readChat(contextId);
+  return { halves, additions: await additionsOf(halves.map(({ id }) => id)), keptBytes };
+}
+
 async function readPricedChat(
-  { reader, pricer }: ViewCall,
+  call: ViewCall,
   contextId: string,
   source: ConversationSource,
 ): Promise<WholeReading> {
   try {
-    const { halves, keptBytes } = await reader.readChat(contextId);
-    const priced = pricedChatOf(halves, pricer);
+    const { halves, additions, keptBytes } = await readShownChat(call, contextId);
+    const priced = pricedChatOf(halves, call.pricer, additions);
     return { whole: priced && { ...priced, halves, keptBytes } };
   } catch (error) {
     if (!(error instanceof LedgerError)) throw error;
     const { code, facts } = error;
     const obstacle = source === "otel" ? undefined : (obstacles[facts.reason] ?? obstacles[code]);
     if (code !== "NOT_FOUND" && obstacle === undefined) throw error;
-    reader.release();
+    call.reader.release();
     if (obstacle === undefined) return {};
     const text = `${obstacle}, so only this context was read: open any traces and subagents one by one`;
     return { caveat: { kind: "cut", text, affectsSums: true } };

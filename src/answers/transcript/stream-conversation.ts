@@ -45,6 +45,7 @@ export async function* streamInForm<Form extends ResponseForm>(
   const responses = streamTask(transcriptTask, reader.reading, await reader.routeOf(contextId), input, {
     ...reader.chatHost,
     latestOf: (id) => latestOf(call.ledger, id),
+    additionsOf: async (ids) => (await call.catalog?.additions(reader.reading, ids)) ?? [],
     gaps: async () => unansweredGaps(reader),
     gives: async (ids, user) => reads?.gives(ids.map((conversation) => ({ conversation, user }))),
   });

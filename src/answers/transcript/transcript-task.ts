@@ -7,12 +7,12 @@
 import type { ViewRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { noConversation } from "../../readers/members.ts";
 import type { RecordedPrices } from "../../readers/prices/own-price.ts";
-import { type Pricer, withoutEstimates } from "../../readers/prices/pricer.ts";
+import { withoutEstimates } from "../../readers/prices/pricer.ts";
 import { pricerOf } from "../../readers/prices/pricer-of.ts";
 import type { ReadingTask } from "../../readers/threads/reading-task.ts";
 import { responsesOf } from "../../readers/transcript.ts";
 import { type ChatHost, ChatReader } from "../chat-reader.ts";
-import type { ViewCall } from "./read-view.ts";
+import { readShownChat, type ViewCall } from "./read-view.ts";
 import { type Formed, type ResponseForm, responseForms } from "./response-forms.ts";
 import { stepRecordResponses } from "./step-record.ts";
 import { viewResponses } from "./view-responses.ts";
@@ -28,7 +28,7 @@ interface TranscriptInput {
   readonly isLogged?: boolean;
 }
 
-interface TranscriptHost extends ChatHost, Pick<ViewCall, "latestOf"> {
+interface TranscriptHost extends ChatHost, Pick<ViewCall, "latestOf" | "additionsOf"> {
   /** Names the nodes that have not answered so far. */
   gaps(): Promise<string[]>;
   /** Takes the ids of the chat's halves, and its user. */
@@ -44,11 +44,12 @@ export const transcriptTask: ReadingTask<
   async *run(call, { contextId, view, stepRecord, form, prices, isLogged }, host) {
     using reader = new ChatReader(call, host);
     const pricer = prices === undefined ? withoutEstimates : await pricerOf(prices);
+    const viewCall = { reader, latestOf: host.latestOf, additionsOf: host.additionsOf, pricer };
     const { responses, keptBytes } = await (stepRecord === true
       ? stepRecordResponses(reader, contextId)
       : view === undefined
-        ? transcriptResponses(reader, contextId, pricer)
-        : viewResponses({ reader, latestOf: host.latestOf, pricer }, contextId, view));
+        ? transcriptResponses(viewCall, contextId)
+        : viewResponses(viewCall, contextId, view));
     // A slow client must not keep the turn from other large reads.
     reader.release();
     call.hold(keptBytes);
@@ -63,13 +64,9 @@ export const transcriptTask: ReadingTask<
   },
 };
 
-async function transcriptResponses(
-  reader: ChatReader,
-  contextId: string,
-  pricer: Pricer,
-): ReturnType<typeof viewResponses> {
-  const { halves, keptBytes } = await reader.readChat(contextId);
-  const responses = responsesOf(halves, pricer);
+async function transcriptResponses(call: ViewCall, contextId: string): ReturnType<typeof viewResponses> {
+  const { halves, additions, keptBytes } = await readShownChat(call, contextId);
+  const responses = responsesOf(halves, call.pricer, additions);
   if (responses === undefined) throw noConversation(contextId);
   return { responses, keptBytes };
 }

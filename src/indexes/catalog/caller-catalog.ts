@@ -6,6 +6,7 @@
 
 import { shares } from "../../core/memory-shares.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { type StoredAdditions, storedAdditionsOf } from "../../readers/overlaps/stored-additions.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import { isLittleWork } from "./backlog-size.ts";
 import type { Backlog, CallerCatalog, CatalogView, ChatCount, ViewRequest } from "./catalog-port.ts";
@@ -19,7 +20,7 @@ import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
 import { noneBehind } from "./rows-behind.ts";
 import { scopeOfView } from "./stale-scopes.ts";
-import { findIds, findRows, findStored } from "./stored-rows.ts";
+import { findIds, findRows, findStored, rowOf } from "./stored-rows.ts";
 import { scopeOfTraces } from "./trace-scope.ts";
 import { withoutUpgradeMarks } from "./upgrade.ts";
 import { scopeOfUsers } from "./user-scope.ts";
@@ -154,6 +155,23 @@ export class GuardedCatalog implements CallerCatalog {
       return others.length > 0 && this.#rights.mayRead(row.id) ? [row.id, ...others] : [];
     });
     return await this.#viewOf(call, snapshot, undefined).listedRowsOf(related);
+  }
+
+  async additions(call: ReadingCall, ids: readonly string[]): Promise<StoredAdditions[]> {
+    return (await this.#unlessDamaged(call, this.#additions(call, ids))) ?? [];
+  }
+
+  async #additions(call: ReadingCall, ids: readonly string[]): Promise<StoredAdditions[]> {
+    const rights = this.#rights;
+    const filter = { ids, withLines: false };
+    const find = async (): Promise<StoredAdditions[]> =>
+      (await findStored(this.#catalog.parts.store, filter).catch(rethrowForClient))
+        .map(rowOf)
+        .filter((row) => row.overlaps !== undefined && rights.mayReadWhole(row))
+        .flatMap((row) => storedAdditionsOf(rights.withReadableRelatives(row)) ?? []);
+    // Most chats have none, and need no wait for erasures.
+    if ((await find()).length === 0) return [];
+    return (await this.#waits.markedSnapshot(call, erasureWait)) === undefined ? [] : await find();
   }
 
   namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {

@@ -13,6 +13,7 @@ import type {
   TallyQuery,
   TimeRange,
 } from "../../record/store/catalog-store.ts";
+import type { StoredAdditions } from "../../readers/overlaps/stored-additions.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { Behind } from "./rows-behind.ts";
 
@@ -145,6 +146,11 @@ export interface CallerCatalog {
    * name, and none whose name is its own alone.
    */
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
+  /**
+   * Returns what other conversations add to the steps of those with the ids. It has every erasure, but reads no conversation, and so
+   * may lack the newest entries.
+   */
+  additions(call: ReadingCall, ids: readonly string[]): Promise<StoredAdditions[]>;
   /** Returns the rows that may have the name of `id`. If the name is its own alone, its row may be stale or lacking. */
   namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined>;
   /** As `namesakes`, for several conversations. Also returns undefined if the rows are too large together. */

@@ -69,12 +69,16 @@ export class CatalogWaits {
   }
 
   /** Marks all changes. In a cluster, that also empties the rows of other nodes' erasures. */
+  async markedSnapshot(call: ReadingCall, wait: Wait): Promise<Snapshot | undefined> {
+    return unlessBacklog(await this.catchUp(call, undefined, wait));
+  }
+
   async #marked(
     call: ReadingCall,
     scope: StaleScope,
     waitMs: number,
   ): Promise<({ snapshot: Snapshot } & Awaited<ReturnType<typeof backlogOf>>) | undefined> {
-    const snapshot = unlessBacklog(await this.catchUp(call, undefined, { waitMs }));
+    const snapshot = await this.markedSnapshot(call, { waitMs });
     return (
       snapshot && {
         snapshot,

@@ -7,6 +7,7 @@
 
 import type { Row } from "../rows/row.ts";
 import type { StepRow } from "../rows/step-rows.ts";
+import type { Step as WholeStep } from "../steps.ts";
 import { changed } from "../twins/counted-usage.ts";
 
 export interface Overlap {
@@ -41,6 +42,8 @@ export interface OverlapScope {
   readonly includes: (contextId: string) => boolean;
   /** True if the question selects by user. */
   readonly isByUser: boolean;
+  /** If the question names conversations: tells if it leaves out the one with the id, which is no half of `own`. */
+  readonly leavesOut?: ((id: string, own: Pick<Row, "id" | "twins">) => boolean) | undefined;
 }
 
 export interface CountedSteps {
@@ -52,7 +55,13 @@ export interface CountedSteps {
   readonly attempts: ReadonlyMap<StepRow, readonly StepRow[]>;
 }
 
-type OverlappingRow = Pick<Row, "steps" | "twins" | "overlaps">;
+type CompletedStep = Pick<
+  WholeStep,
+  "status" | "error" | "isRoutine" | "cost" | "tokens" | "model" | "durationMs" | "labels"
+> &
+  Partial<Pick<StepRow, "user" | "agent">>;
+
+type OverlappingRow = Pick<Row, "id" | "steps" | "twins" | "overlaps">;
 
 export const wholeLedger: OverlapScope = { includes: () => true, isByUser: false };
 
@@ -64,7 +73,7 @@ export function withChat(scope: OverlapScope, halfIds: readonly string[]): Overl
 /** Tells if all steps of a conversation count in others. It is then no conversation of its own. */
 export function isDuplicate(row: OverlappingRow, scope: OverlapScope): boolean {
   if (row.overlaps === undefined || row.twins.length > 0) return false;
-  const overlaps = row.overlaps.filter((overlap) => countsInOther(overlap, scope));
+  const overlaps = row.overlaps.filter((overlap) => countsInOther(row, overlap, scope));
   if (overlaps.some(({ isWhole }) => isWhole)) return true;
   const copies = new Set(overlaps.flatMap((overlap) => overlap.copies));
   return overlaps.length > 1 && copies.size > 0 && copies.size === row.steps.length;
@@ -72,22 +81,36 @@ export function isDuplicate(row: OverlappingRow, scope: OverlapScope): boolean {
 
 /** A conversation has its additions in any scope. `base` gives a step with the facts that it has from elsewhere. */
 export function countedStepsOf(
-  { steps, twins, overlaps = [] }: OverlappingRow,
+  row: OverlappingRow,
   scope: OverlapScope,
   base?: ReadonlyMap<StepRow, StepRow>,
 ): CountedSteps {
+  const { steps, twins, overlaps = [] } = row;
   const copies = new Set<StepRow>();
-  const completed = new Map(base);
-  const attempts = new Map<StepRow, StepRow[]>();
   for (const overlap of overlaps) {
     // The pairing of a chat's halves has chosen among their questions.
     const keepsQuestions = twins.includes(overlap.id);
-    for (const position of countsInOther(overlap, scope) ? overlap.copies : []) {
+    for (const position of countsInOther(row, overlap, scope) ? overlap.copies : []) {
       const step = steps[position];
       if (step !== undefined && !(keepsQuestions && step.kind === "user")) copies.add(step);
     }
-    const told = new Map<StepRow, StepRow[]>();
-    for (const { position, copy, isAttempt } of overlap.additions) {
+  }
+  const { completed, attempts } = addedTo(steps, overlaps, base);
+  for (const step of copies) attempts.delete(step);
+  return { copies, completed, attempts };
+}
+
+/** Returns the members of `CountedSteps` that come from additions. */
+export function addedTo<Step extends CompletedStep>(
+  steps: readonly Step[],
+  overlaps: readonly Overlap[],
+  base?: ReadonlyMap<Step, Step>,
+): { completed: Map<Step, Step>; attempts: Map<Step, StepRow[]> } {
+  const completed = new Map(base);
+  const attempts = new Map<Step, StepRow[]>();
+  for (const { additions } of overlaps) {
+    const told = new Map<Step, StepRow[]>();
+    for (const { position, copy, isAttempt } of additions) {
       const step = steps[position];
       if (step === undefined) continue;
       const { user, agent, labels } = step;
@@ -97,20 +120,21 @@ export function countedStepsOf(
     // Two other conversations may have the same attempts.
     for (const [step, failed] of told) attempts.getOrInsert(step, failed);
   }
-  for (const step of copies) attempts.delete(step);
-  return { copies, completed, attempts };
+  return { completed, attempts };
 }
 
 export function withAttempts(steps: readonly StepRow[], attempts: CountedSteps["attempts"]): StepRow[] {
   return steps.flatMap((step) => [...(attempts.get(step) ?? []), step]);
 }
 
-function countsInOther({ id, contexts, hasOwnUser }: Overlap, { includes, isByUser }: OverlapScope): boolean {
-  return (includes(id) || contexts.every(includes)) && !(isByUser && hasOwnUser);
+function countsInOther(row: OverlappingRow, overlap: Overlap, scope: OverlapScope): boolean {
+  const { id, contexts, hasOwnUser } = overlap;
+  if (!row.twins.includes(id) && scope.leavesOut?.(id, row) === true) return false;
+  return (scope.includes(id) || contexts.every(scope.includes)) && !(scope.isByUser && hasOwnUser);
 }
 
-function withAddition(step: StepRow, copy: StepRow): StepRow {
-  const { status, error, isRoutine } = step.status === "pending" ? copy : step;
+function withAddition<Step extends CompletedStep>(step: Step, copy: StepRow): Step {
+  const { status, error, isRoutine = false } = step.status === "pending" ? copy : step;
   const facts = {
     status,
     error,
