@@ -1,7 +1,7 @@
 /** All views of one chat have the same figures, also if other conversations have a record of its calls. */
 
 import { create } from "@bufbuild/protobuf";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import type { ConversationCall } from "../../src/answers/conversation-call.ts";
 import { listConversations } from "../../src/answers/list.ts";
 import { countEntries } from "../../src/answers/scan/count.ts";
@@ -142,6 +142,26 @@ test("a chat shows nothing of a trace that is erased, or that the caller may not
   expect(await shown(world.call())).toEqual(alone);
 });
 
+test("a trace shows nothing of another whose erasure only the feed tells, as in a cluster", async () => {
+  const { session: _session, ...unnamed } = app;
+  const world = await worldWith(unnamed, attempt, gateway);
+  const { catalog } = world;
+  expect(await shown(world.call(), traceContext(1))).toMatchObject({ failures: 1 });
+  const { feed } = catalog.parts;
+  const page = feed.page.bind(feed);
+  spyOn(feed, "page").mockImplementationOnce(async (...given) => {
+    await eraseAll(world.ledger, traceContext(3));
+    return await page(...given);
+  });
+  expect(await shown(world.call(), traceContext(1))).toEqual({ failures: 0, costs: [] });
+});
+
+test("a caller who may read only a part of a chat is shown the failures of its list", async () => {
+  const world = await worldWith(app, attempt, gateway, { ...app, trace: 2, startMs: 9000, responseId: null });
+  const call = world.call("otel/shop/*", traceContext(1), traceContext(3));
+  expect(await listOf(call, chatId)).toMatchObject([{ failures: (await shown(call)).failures }]);
+});
+
 test("a count of named conversations has a call once, in whichever of them it is", async () => {
   const world = await worldWith(app, ...[attempt, gateway].map((call) => ({ ...call, session: "chat-1" })));
   const ofGateway = "otel/gateway/chat-1";
@@ -154,16 +174,22 @@ test("a count of named conversations has a call once, in whichever of them it is
       });
 });
 
-test("a count that names a chat by its stored half has no call again in a gateway's trace", async () => {
-  const world = await worldWith(app, gateway);
-  for (const [role, content] of [
-    ["user", "My boiler is leaking."],
-    ["assistant", "Close the valve below it."],
-  ])
-    await append(world.ledger, "chats/chat-1", {
-      key: "message",
-      payload: JSON.stringify({ role, content }),
-    });
-  expect((await listOf(world.call())).map(({ twins }) => twins)).toEqual([[chatId]]);
-  expect(await countsOf(world.call(), named("chats/chat-1", traceContext(3)))).toMatchObject({ calls: 1 });
-});
+test.each<[string, Call, string[]]>([
+  ["trace", gateway, [traceContext(3)]],
+  ["half", { ...gateway, session: "chat-1" }, []],
+])(
+  "a count that names a chat by its stored half has no call again in a gateway's %s",
+  async (_, copy, ids) => {
+    const world = await worldWith(app, copy);
+    for (const [role, content] of [
+      ["user", "My boiler is leaking."],
+      ["assistant", "Close the valve below it."],
+    ])
+      await append(world.ledger, "chats/chat-1", {
+        key: "message",
+        payload: JSON.stringify({ role, content }),
+      });
+    expect(await listOf(world.call())).toMatchObject([{ twins: expect.arrayContaining([chatId]) }]);
+    expect(await countsOf(world.call(), named("chats/chat-1", ...ids))).toMatchObject({ calls: 1 });
+  },
+);
