@@ -153,6 +153,39 @@ async def test_a_manual_compaction_keeps_a_turn_that_repeats_the_last(opened, as
     assert await other.get_items() == [SUMMARY, *messages("again")]
 
 
+@pytest.mark.parametrize("opened", OPENERS.values(), ids=OPENERS)
+@pytest.mark.parametrize("writer", ["another", "the same"])
+async def test_a_manual_compaction_does_not_cover_what_the_program_reads_meanwhile(
+    opened, writer, async_ledger, prefix
+):
+    session, other = opened(async_ledger, prefix), opened(async_ledger, prefix)
+
+    async def add_and_read():
+        await (other if writer == "another" else session).add_items(messages("again"))
+        await session.get_items()
+
+    await session.add_items(messages("again"))
+    await compacting(session, during_request=add_and_read).run_compaction({"force": True})
+    assert await other.get_items() == [SUMMARY, *messages("again")]
+
+
+async def test_a_manual_compaction_with_a_limit_of_0_keeps_what_is_added_meanwhile(async_ledger, prefix):
+    session, other = (LedgerSession("s", async_ledger, prefix=prefix, session_settings={"limit": 0}) for _ in "ab")
+    await other.add_items(messages("a", "b"))
+    await compacting(session, during_request=lambda: other.add_items(messages("c"))).run_compaction({"force": True})
+    assert await other.get_items(9) == [SUMMARY, *messages("c")]
+
+
+async def test_a_manual_compaction_keeps_what_was_added_since_the_sdk_emptied_the_history(session, other):
+    wrapper = compacting(session)
+    await wrapper.add_items(messages("a"))
+    await wrapper.clear_session()
+    await other.add_items(messages("b"))
+    await session.get_items()
+    await wrapper.run_compaction({"force": True})
+    assert await other.get_items() == [SUMMARY, *messages("b")]
+
+
 async def test_a_manual_compaction_keeps_what_is_added_after_its_last_read(session, other, observed):
     async def add_and_pop():
         await other.add_items(messages("kept", "popped"))
@@ -208,6 +241,19 @@ async def test_a_run_whose_session_is_erased_stores_nothing_and_the_next_one_beg
     assert await other.get_items() == []
     await answer_once(wrap(session))
     assert len(await other.get_items()) == 2
+
+
+async def test_a_run_with_a_limit_of_0_stores_nothing_once_its_session_is_erased(async_ledger, prefix):
+    session, other = (LedgerSession("s", async_ledger, prefix=prefix, session_settings={"limit": 0}) for _ in "ab")
+
+    @function_tool
+    async def wait() -> str:
+        await other.erase()
+        return "done"
+
+    model = ScriptedModel([[function_call("wait", {}, call_id="1")], answer("As you said")])
+    await Runner.run(Agent(name="gardener", model=model, tools=[wait]), "And then?", session=session)
+    assert await other.get_items(9) == []
 
 
 @pytest.mark.parametrize("automatic", [True, False])

@@ -8,19 +8,21 @@ from converge_ledger.openai_agents._history import Head, History, Tail
 from converge_ledger.openai_agents._layout import EncodedItem
 from converge_ledger.openai_agents._writer import Change, Plan
 
-type SdkStep = Literal["replace", "restore"]
+type SdkStep = Literal["summarise", "replace", "restore"]
 
 _STEPS: dict[str, SdkStep] = {
+    "_ensure_compaction_candidates": "summarise",
+    "_read_compaction_items": "summarise",
     "_replace_underlying_session_items": "replace",
     "_restore_underlying_session_items": "restore",
 }
 
 
 def calling_step() -> SdkStep | None:
-    """Tells if the SDK is replacing the history by a clear and an add, or undoing that after a failure.
+    """Tells if the SDK reads the history to summarise it, replaces it by a clear and an add, or undoes that.
 
-    It does so for a session around this one, such as EncryptedSession, with the same calls as an application. A clear
-    must be stored when it returns, so only the stack can tell that items will follow.
+    It makes the same calls as an application, and replaces that way for a session around this one, such as
+    EncryptedSession. A clear must be stored when it returns, so only the stack can tell that items will follow.
     """
     frame = inspect.currentframe()
     while frame is not None and frame.f_code.co_name not in _STEPS:
@@ -28,25 +30,22 @@ def calling_step() -> SdkStep | None:
     return None if frame is None else _STEPS[frame.f_code.co_name]
 
 
-class Reads:
-    """The last two reads since the session's own last change.
-
-    A compaction reads what it summarises, and once more just before it stores the summary.
-    """
+class Coverage:
+    """The items that the next summary covers: those that the SDK has last read to summarise them."""
 
     def __init__(self) -> None:
-        self._reads: list[frozenset[str]] = []
+        self._ids: frozenset[str] | None = None
 
     def note_read(self, tail: Tail) -> None:
-        self._reads = [*self._reads[-1:], _ids_in(tail)]
+        self._ids = _ids_in(tail)
 
-    def note_change(self, *, is_empty: bool = False) -> None:
+    def note_clear(self) -> None:
         """The SDK does not read a history that it has emptied."""
-        self._reads = [frozenset()] if is_empty else []
+        self._ids = frozenset()
 
     def plan_compaction(self, history: History, summary: Sequence[EncodedItem]) -> Plan:
         """The plan has no change if another writer has removed a covered item, which the summary would bring back."""
-        covered = self._reads[0] if self._reads else None
+        covered, self._ids = self._ids, None
 
         async def plan(head: Head) -> Change | None:
             nonlocal covered

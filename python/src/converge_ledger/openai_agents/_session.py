@@ -24,7 +24,7 @@ from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import required_name_of
 from converge_ledger._adapters.user import UserId, given_user, member_of, user_of_run_context
 from converge_ledger._client.options import checked_call
-from converge_ledger.openai_agents._compaction import Reads, calling_step
+from converge_ledger.openai_agents._compaction import Coverage, calling_step
 from converge_ledger.openai_agents._history import Head, History
 from converge_ledger.openai_agents._layout import EncodedItem, encode_items
 from converge_ledger.openai_agents._run_fences import RunFences
@@ -70,7 +70,7 @@ class LedgerSession(SessionABC):
         self._last_trace: object = None
         # Of the last read that found items. A compaction reads once more before it stores its summary.
         self._summary_fence: Fence | None = None
-        self._reads = Reads()
+        self._coverage = Coverage()
         # The SDK has cleared the session to replace its history, and the new items have not come yet.
         self._is_replacing = False
 
@@ -84,10 +84,10 @@ class LedgerSession(SessionABC):
             raise TypeError(f"limit is {limit!r}: give a whole number, or None")
         if window is not None:
             window.limit = limit
-        if limit is not None and limit <= 0:
-            return []
-        tail = await self._history.tail(await self._history.head(), limit)
-        self._reads.note_read(tail)
+        # A run or a summary that takes no items still has to know where the history ends.
+        tail = await self._history.tail(await self._history.head(), None if limit is None else max(limit, 1))
+        if calling_step() == "summarise":
+            self._coverage.note_read(tail)
         fence, trace, span = Fence(self._ledger, self.context, tail.through), get_current_trace(), get_current_span()
         if trace is not self._last_trace or span is None or span.span_data.type not in ("agent", "turn"):
             self._last_fence = fence
@@ -95,7 +95,7 @@ class LedgerSession(SessionABC):
             self._fences.note_read(wrapper, fence)
         if tail.entries:
             self._summary_fence = fence
-        return await self._history.items(tail.entries)
+        return await self._history.items(tail.entries) if limit is None or limit > 0 else []
 
     # Lets the Runner learn the limit through a wrapper, and drop tool results whose calls the limit cut off.
     _windowed_get_items = get_items
@@ -108,7 +108,6 @@ class LedgerSession(SessionABC):
         encoded, step = encode_items(items), calling_step()
 
         async def add() -> None:
-            self._reads.note_change()
             await self._writer.add(encoded, user, await self._fence_of(items, wrapper))
 
         if step == "replace" and self._is_replacing:
@@ -127,7 +126,6 @@ class LedgerSession(SessionABC):
             items[:] = await self._history.items(tail.entries)
             return Change("pop", tail.through, tail.newest, tail.entries) if items else None
 
-        self._reads.note_change()
         return items[0] if await await_session_mutation(self._writer.change(plan)) else None
 
     async def clear_session(self, *, wrapper: RunContextWrapper[Any] | None = None) -> None:
@@ -142,7 +140,7 @@ class LedgerSession(SessionABC):
         self._is_replacing = step == "replace"
         if step is None:
             await await_session_mutation(self._writer.change(plan))
-            self._reads.note_change(is_empty=True)
+            self._coverage.note_clear()
 
     async def erase(self) -> None:
         """Erases every entry of the session, also popped, cleared and compacted items. It can be used again."""
@@ -178,7 +176,6 @@ class LedgerSession(SessionABC):
                 is_whole = len(suffix) == len(tail.entries)
                 return Change("replace", tail.through, tail.newest, "all" if is_whole else suffix, adds)
 
-            self._reads.note_change()
             return bool(expected) and await self._writer.change(plan, self._user)
 
         return sdk_session._CompactionSnapshot(
@@ -189,8 +186,7 @@ class LedgerSession(SessionABC):
 
     async def _compact(self, summary: list[EncodedItem]) -> None:
         """Drops a summary that is outdated, as the SDK does."""
-        plan = self._reads.plan_compaction(self._history, summary)
-        self._reads.note_change()
+        plan = self._coverage.plan_compaction(self._history, summary)
         await self._writer.change(plan, self._user, self._take_summary_fence())
 
     async def _fence_of(self, items: list[TResponseInputItem], wrapper: RunContextWrapper[Any] | None) -> Fence | None:
