@@ -79,12 +79,13 @@ export class LedgerSession<Item = any> {
   async getItems(limit = Infinity, run?: RunContext): Promise<Item[]> {
     if (!Number.isInteger(limit) && Math.abs(limit) !== Infinity)
       throw new TypeError(`limit is ${String(limit)}: give a whole number, or undefined for all items`);
-    if (limit <= 0) return [];
     const step = callingStep();
     if (step === "inline") this.#replacing = "announced";
     else if (this.#replacing === "announced") this.#replacing = undefined;
     return await this.#inOrder(async (history) => {
-      const { through, entries } = await history.tail(await history.head(), limit);
+      // A run that takes no items still has to know where the history ends.
+      const { through, entries: last } = await history.tail(await history.head(), Math.max(limit, 1));
+      const entries = limit > 0 ? last : [];
       const newFence = (): Fence => new Fence(this.#ledger, history.contextId, BigInt(through));
       if (run !== undefined) this.#fences.noteRead(run, newFence());
       this.#lastFences.answer = newFence();

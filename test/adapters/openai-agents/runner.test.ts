@@ -153,6 +153,18 @@ test.each([
   expect(await session.getItems()).toHaveLength(2);
 });
 
+test("a run that reads no items stores nothing once its session is erased", async () => {
+  const session = newSession(ledger, "no items");
+  await session.addItems([{ role: "user", content: "ferret" }]);
+  const getItems = session.getItems.bind(session);
+  session.getItems = (_, run) => getItems(0, run);
+  const execute = async () => (await newSession(ledger, "no items").erase(), "done");
+  const tools = [sdk.tool({ name: "wait", description: "wait", parameters, execute })];
+  const agent = gardener([functionCall("wait", {}, { callId: "1" })], [assistantMessage("A ferret")]);
+  await sdk.run(agent.clone({ tools }), "Which pet?", { session });
+  expect(await getItems()).toEqual([]);
+});
+
 test("a read before an erasure keeps out one summary at most", async () => {
   const session = newSession(ledger, "one summary");
   await session.addItems([{ role: "user", content: "ferret" }]);
