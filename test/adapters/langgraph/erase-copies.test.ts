@@ -1,7 +1,7 @@
 /** An erasure takes every known copy, or it is incomplete each time. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
+import { Command, interrupt, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { LedgerSaver, LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startWithTokens } from "../../console/signed-in.ts";
@@ -51,10 +51,16 @@ function applicationOf(name: string) {
     },
     async copy(from: string, to: string): Promise<void> {
       const saved = await Array.fromAsync(saver.list({ configurable: { thread_id: from } }));
-      for (const { parentConfig, checkpoint, metadata } of saved.toReversed()) {
+      for (const { parentConfig, checkpoint, metadata, pendingWrites = [] } of saved.toReversed()) {
         const configurable = { ...parentConfig?.configurable, thread_id: to, checkpoint_ns: "" };
-        if (metadata !== undefined)
-          await saver.put({ configurable }, checkpoint, metadata, checkpoint.channel_versions);
+        if (metadata === undefined) continue;
+        const stored = await saver.put({ configurable }, checkpoint, metadata, checkpoint.channel_versions);
+        for (const [task, writes] of Map.groupBy(pendingWrites, ([each]) => each))
+          await saver.putWrites(
+            stored,
+            writes.map(([, channel, value]) => [channel, value]),
+            task,
+          );
       }
     },
     remember: (user: string, text: string) => store.put(["memories", user], "hobby", { text }),
@@ -181,6 +187,21 @@ test("a copied thread goes with its original, but the original not with its copy
   expect((await run("erase --conversation copied/langgraph/first")).code).toBe(0);
   expect((await admin.conversations({ prefix: "copied/" })).conversations).toEqual([]);
   expect((await run("erase --conversation copied/langgraph/third")).code).toBe(0);
+});
+
+test("a fork stays whose own words are in no checkpoint", async () => {
+  const app = applicationOf("paused");
+  const form = new StateGraph(MessagesAnnotation)
+    .addNode("ask", () => ({ messages: ["Name?", "Street?"].map((text) => String(interrupt(text))) }))
+    .addEdge(START, "ask")
+    .compile({ checkpointer: new LedgerSaver({ client: admin, prefix: "paused/langgraph/" }) });
+  await form.invoke({ messages: ["Sign me up"] }, { configurable: { thread_id: "first" } });
+  for (const copy of ["answered", "noted", "untouched"]) await app.copy("first", copy);
+  await form.invoke(new Command({ resume: "pausedname" }), { configurable: { thread_id: "answered" } });
+  await admin.append("paused/langgraph/noted", "note", "pausednote");
+  expect((await run("erase --conversation paused/langgraph/first")).code).toBe(1);
+  expect(await left("pausedname", "pausednote")).toEqual(["pausedname", "pausednote"]);
+  expect((await admin.conversations({ prefix: "paused/langgraph/u" })).conversations).toEqual([]);
 });
 
 test("a fork with turns of its own stays, and each erasure says so until it is chosen", async () => {

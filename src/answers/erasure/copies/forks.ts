@@ -4,8 +4,11 @@
  * @module
  */
 
+import { stepRecordKey } from "../../../adapters/langgraph/layout.ts";
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { isUniqueLineId } from "../../../readers/formats/coding-agents.ts";
+import { isPartEntry, partListIn } from "../../../readers/formats/split-value.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
 import { sampleOf } from "../../../readers/members.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
@@ -59,12 +62,12 @@ export async function classifyForks(port: ErasurePort, plans: Original[], isOfUs
     const older = outlines.filter(({ firstNs }) => firstNs <= own.firstContentsNs);
     const isThread = plan.source === "langgraph";
     const added = older.reduce((rest, { marks }) => rest.difference(marks), own.marks);
-    for (const { id, size, marks } of outlines) {
+    for (const { id, size, marks, others } of outlines) {
       const hasOwnPart = older.length === 0 || (isThread && !marks.isDisjointFrom(added));
       if (isOfUser && !hasOwnPart) continue;
       forks.known.push({ contextId: id, kind: "shared", from: 1n, to: size });
-      if ((isThread ? hasOwnPart : nameIn(id) === nameIn(plan.id)) && marks.isSubsetOf(own.marks))
-        forks.mere.push(id);
+      const hasNothingElse = marks.isSubsetOf(own.marks) && others.isSubsetOf(own.others);
+      if ((isThread ? hasOwnPart : nameIn(id) === nameIn(plan.id)) && hasNothingElse) forks.mere.push(id);
     }
   }
   return forks;
@@ -78,11 +81,20 @@ interface Outline {
   firstContentsNs: bigint;
   /** What a copy has too: the keys of LangGraph's checkpoints, or the hashes of a transcript's lines. */
   readonly marks: Set<string>;
+  /** What a thread has beside its checkpoints, such as the answer to an interrupt. Unlike marks, these may be equal by chance. */
+  readonly others: Set<string>;
 }
 
 function outlineOf(port: ErasurePort, { id, source }: Original): Promise<Outline> {
   return port.read(async (outlines) => {
-    const outline: Outline = { id, size: 0n, firstNs: 0n, firstContentsNs: 0n, marks: new Set() };
+    const outline: Outline = {
+      id,
+      size: 0n,
+      firstNs: 0n,
+      firstContentsNs: 0n,
+      marks: new Set(),
+      others: new Set(),
+    };
     for await (const entry of outlines.entries(id, 0n)) {
       outline.size = entry.sequence;
       outline.firstNs ||= entry.appendedAtNs;
@@ -90,9 +102,19 @@ function outlineOf(port: ErasurePort, { id, source }: Original): Promise<Outline
       outline.firstContentsNs ||= entry.appendedAtNs;
       if (source !== "langgraph") outline.marks.add(sha256Hex(entry.payload));
       else if (entry.key.startsWith("id:")) outline.marks.add(entry.key);
+      else if (isBesideCheckpoints(entry)) outline.others.add(`${entry.key} ${contentsIdOf(entry)}`);
     }
     return outline;
   });
+}
+
+function isBesideCheckpoints(entry: Entry): boolean {
+  return !/^(?:checkpoint|value):/.test(entry.key) && entry.key !== stepRecordKey && !isPartEntry(entry);
+}
+
+/** The parts of a large write have another key in a copy, which keeps the name of its call. */
+function contentsIdOf(entry: Entry): string {
+  return (partListIn(entry) && entry.metadata["call"]) ?? sha256Hex(entry.payload);
 }
 
 /** Returns main contexts other than those of the plans. */
