@@ -71,6 +71,8 @@ export interface Message {
   readonly isPassed?: boolean | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */
   readonly dropped?: "removed" | "branch" | undefined;
+  /** True if the history does not have it, and a prune has erased the steps that would tell whether it was dropped or a subagent's own. */
+  readonly mayBeDropped?: boolean | undefined;
   /**
    * Set if the application has rewritten the message: its other wordings, oldest first. They may have been redacted. The message
    * keeps the place, the time and the facts of the call of its first wording; sums ignore this list.

@@ -5,6 +5,7 @@ import { AIMessage, HumanMessage, RemoveMessage } from "@langchain/core/messages
 import { Annotation, MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { LedgerSaver } from "../../src/adapters/langgraph/index.ts";
 import { LedgerSession } from "../../src/adapters/openai-agents/index.ts";
+import { createLedgerClient } from "../../src/client/index.ts";
 import { outsiderOf, wordsIn } from "../conversations/planted-words.ts";
 import { sendSpans, spansOfTurns } from "../conversations/shared-turns.ts";
 import { expectNoStrangers, turnOf } from "../conversations/strangers.ts";
@@ -59,6 +60,45 @@ test.each(["async", "exit"] as const)(
       words.slice(0, 4),
     );
     expect(wordsIn(await evidence(`${prefix}1`, "--complete"), words)).toEqual(words);
+  },
+);
+
+test.each(["with a record", "without one", "without one, and again with one"])(
+  "a LangGraph thread that is pruned %s, whose subgraph still has dropped messages",
+  async (how) => {
+    const ledger = createLedgerClient({ url });
+    const prefix = `${how.replaceAll(/\W+/g, "-")}/`;
+    const checkpointer = new LedgerSaver({ url, prefix });
+    const helper = new StateGraph(MessagesAnnotation)
+      .addNode("answer", ({ messages }) => ({
+        messages: [new AIMessage(`Answer to ${messages.at(-1)?.id}`)],
+      }))
+      .addEdge(START, "answer")
+      .compile();
+    const graph = new StateGraph(MessagesAnnotation)
+      .addNode("helper", helper)
+      .addEdge(START, "helper")
+      .compile({ checkpointer });
+    const config = { configurable: { thread_id: "1" } };
+    const ask = (id: string, content: string): Promise<unknown> =>
+      graph.invoke({ messages: [new HumanMessage({ id, content })] }, config);
+    await ask("a", "Where is my kettle?");
+    await ask("b", "Your cream gave me eczema.");
+    const beforeBranch = await graph.getState(config);
+    await ask("c", "My card is 4111-1111.");
+    await graph.updateState(beforeBranch.config, { messages: [new RemoveMessage({ id: "b" })] });
+    await ask("d", "And my lantern?");
+    if (how !== "with a record")
+      await new LedgerSaver({ client: { ...ledger, stepRecord: async () => "" }, prefix }).prune(["1"]);
+    if (how !== "without one") {
+      await ask("e", "Thank you.");
+      await checkpointer.prune(["1"]);
+    }
+
+    expect(wordsIn(await evidence(`${prefix}1`), words)).toEqual(["kettle", "lantern"]);
+    expect(wordsIn(await evidence(`${prefix}1`, "--with-earlier-wordings"), words)).toEqual(
+      words.slice(0, 4),
+    );
   },
 );
 

@@ -44,6 +44,8 @@ export interface ReadDisclosed {
   readonly reading: Reading;
   /** The earlier wordings of rewritten messages, whether the reading shows them or not. */
   readonly earlier: readonly ReadingMessage[];
+  /** The messages that may have been dropped, which the reading shows without a mark. */
+  readonly doubtful: readonly ReadingMessage[];
   /** Returns the sequences, ascending, of all entries that the messages at a place are read from. */
   readonly sourcesOf: (place: Place) => number[];
 }
@@ -101,7 +103,8 @@ export async function readingFrom(
     messages: said.map((each) => withWholeValues(withStandIn(each, notRead, notRecorded))),
   })) {
     await pause?.();
-    const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
+    const wordings =
+      item.turn === undefined ? [] : earlierWordingsOf(item.turn).map((each) => aloneOf(each, ["earlier"]));
     for (const wording of wordings) {
       earlier.push(wording);
       if (withEarlierWordings) messages.push(wording);
@@ -113,7 +116,8 @@ export async function readingFrom(
     { ...conversation, members },
     { messages, missing: [...missing], withEarlierWordings },
   );
-  return { conversation, reading, earlier, sourcesOf: sourcesIn(conversation) };
+  const doubtful = said.flatMap((each) => (each.mayBeDropped === true ? aloneOf(each) : []));
+  return { conversation, reading, earlier, doubtful, sourcesOf: sourcesIn(conversation) };
 }
 
 /** A citation names a whole value, so a page has the provider's bookkeeping within one. */
@@ -125,8 +129,8 @@ function withWholeValues<Said extends Message>(message: Said): Said {
   };
 }
 
-function wordingOf(message: PlacedMessage): ReadingMessage {
-  return readingMessageOf(wireMessage(turnOf(withWholeValues(message))), ["earlier"]);
+function aloneOf(message: PlacedMessage, marks: readonly string[] = []): ReadingMessage {
+  return readingMessageOf(wireMessage(turnOf(withWholeValues(message))), marks);
 }
 
 function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {

@@ -29,14 +29,19 @@ export class Redactions {
   readonly #phrases = new PhraseFinder();
   readonly #find: ReturnType<typeof copyFinderOf>;
 
-  constructor({ reading, earlier, conversation, sourcesOf }: ReadDisclosed) {
-    const dropped = reading.withEarlierWordings ? [] : [...earlier, ...reading.messages.filter(isDropped)];
+  constructor({ reading, earlier, doubtful, conversation, sourcesOf }: ReadDisclosed) {
+    const dropped = reading.withEarlierWordings
+      ? []
+      : [...earlier, ...doubtful, ...reading.messages.filter(isDropped)];
     // Traces go on showing what the application has taken out of its store.
     const traces = new Set(
       conversation.source === "otel" ? [] : conversation.spans?.map(({ contextId }) => contextId),
     );
     const kept = reading.messages.filter((each) => !isDropped(each) && !traces.has(each.contextId));
-    const keptTexts = new Set(textsOf(kept).map(({ text }) => text));
+    // `kept` has the doubtful texts too.
+    const places = Map.groupBy(textsOf(kept), ({ text }) => text);
+    for (const { text } of textsOf(doubtful)) places.get(text)?.pop();
+    const keptTexts = new Set(places.keys().filter((text) => places.get(text)?.length !== 0));
     const keptValues = new Set(keptTexts.values().map(compactText));
     const gone = [...textsOf(dropped)].filter(
       ({ text }) => !isStockPhrase(text) && !keptValues.has(compactText(text)),

@@ -11,7 +11,7 @@ import type { FoundMessage } from "./pruned-steps.ts";
 import type { Replay } from "./replay.ts";
 import type { Slot, Wording } from "./slots.ts";
 import { type Speaker, speakersOf } from "./speakers.ts";
-import { followsGap, nodeOf, sendIndexOf } from "./steps.ts";
+import { followsGap, lacksCaller, nodeOf, sendIndexOf } from "./steps.ts";
 import { durationMsOf, type Event, isSurviving, timeOf } from "./timeline.ts";
 
 /** The nodes of the ready-made agents, which do nothing but one call. */
@@ -27,6 +27,7 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): FoundMes
     const { first } = slot;
     const shown = current?.get(slot) ?? slot.latest;
     const others = slot.wordings && [...slot.wordings.values()].filter((wording) => wording !== shown);
+    const dropped = droppedOf(slot, replay);
     const message: StoredMessage = {
       ...first.message,
       messageId: slot.id,
@@ -40,7 +41,8 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): FoundMes
       timeNs: survivorTimes.get(slot) ?? slot.answeredAt?.step.checkpoint?.timeNs ?? timeOf(first.event),
       durationMs: byWritingStep.get(first.event.step)?.length === 1 ? callDurationOf(first) : undefined,
       originId: origins.next(slot),
-      dropped: droppedOf(slot, replay),
+      dropped,
+      mayBeDropped: (dropped === undefined && mayBeDropped(slot, replay)) || undefined,
       earlier: others?.map((wording) => storedWording(wording, speaker)),
     };
     messages.push(foundIn(first, message, current?.has(slot)));
@@ -108,6 +110,10 @@ function droppedOf(slot: Slot, { current, lacksBeginning }: Replay): Message["dr
   if (current === undefined || current.has(slot)) return undefined;
   if (slot.first.event.branch !== undefined && slot.isOnCurrentBranch !== true) return "branch";
   return slot.isSaved === true && !lacksBeginning ? "removed" : undefined;
+}
+
+function mayBeDropped(slot: Slot, { current, lacksBeginning }: Replay): boolean {
+  return current?.has(slot) === false && !lacksBeginning && lacksCaller(slot.first.event.step);
 }
 
 /** A later wording with other tokens is the answer of a further call, which sums must have. */

@@ -136,6 +136,7 @@ function withFacts({ message, isCurrent }: FoundMessage, recorded: Message): Sto
     durationMs: recorded.durationMs ?? message.durationMs,
     isPassed: message.isPassed ?? recorded.isPassed,
     dropped: isCurrent ? undefined : (recorded.dropped ?? message.dropped),
+    mayBeDropped: isCurrent ? undefined : recorded.mayBeDropped,
     sequence: message.sequence,
   };
 }

@@ -39,7 +39,7 @@ export function firstLineOf(asOfNs: bigint): string {
 /** `user` is that of a thread in which no message names one. */
 export function stepLineOf(message: Message, user: string | undefined): string {
   const { role, messageId, timeNs, parts, isPruned } = message;
-  const { originId, agent, isSideCall, labels, dropped, isPassed, durationMs } = message;
+  const { originId, agent, isSideCall, labels, dropped, mayBeDropped, isPassed, durationMs } = message;
   const { model, modelAlias, responseId, tokens, cost, finish, hasNoCall } = message;
   const step = {
     role,
@@ -47,7 +47,7 @@ export function stepLineOf(message: Message, user: string | undefined): string {
     checksum: messageId === undefined && isPruned !== true ? checksumOf(message) : undefined,
     timeNs: timeNs?.toString(),
     user: message.user ?? user,
-    ...defined({ originId, agent, isSideCall, labels, dropped, isPassed, durationMs }),
+    ...defined({ originId, agent, isSideCall, labels, dropped, mayBeDropped, isPassed, durationMs }),
     ...defined({ model, modelAlias, responseId, tokens, cost, finish, hasNoCall }),
     parts: outlineOf(parts),
   };
@@ -108,6 +108,7 @@ function recordedStepOf(step: JsonObject): RecordedStep | undefined {
     isSideCall: flag("isSideCall"),
     labels: labels.length > 0 ? labels : undefined,
     dropped: (["removed", "branch"] as const).find((each) => each === step["dropped"]),
+    mayBeDropped: flag("mayBeDropped"),
     isPassed: flag("isPassed"),
     durationMs: amountOf(step["durationMs"]),
     model: firstText(step["model"]),

@@ -94,6 +94,15 @@ export function followsGap({ checkpoint }: Step): boolean {
   return lacksCheckpoint(checkpoint?.parent);
 }
 
+/** Tells whether a step is in a subgraph, and the checkpoint from which the root graph ran that is gone. */
+export function lacksCaller({ checkpoint }: Step): boolean {
+  const caller = checkpoint?.caller;
+  if (checkpoint === undefined || caller === undefined) return false;
+  return (
+    caller.checkpoint === undefined || (caller.checkpoint.depth < checkpoint.depth && lacksCaller(caller))
+  );
+}
+
 function lacksCheckpoint(step: Step | undefined): boolean {
   return step !== undefined && step.checkpoint === undefined;
 }
