@@ -80,7 +80,7 @@ releaseTest.each(["claude", "codex"] as const)(
     await client.erase(id, 1);
     expect(await resumed("fifth", id, "Winds?")).toMatch(/Harbour\?.*Tides\?/);
     expect(await ids()).toHaveLength(2);
-    await ledger("fifth", "erase", "--conversation", id, "--yes");
+    await ledger("fifth", "erase", "--conversation", id, "--no-related", "--yes");
     expect(await resumed("sixth", fork, "Fridays?")).toMatch(/Sundays\?.*Mondays\?/);
   },
   300_000,
