@@ -98,23 +98,28 @@ function phrasesOf(halves: readonly Conversation[]): string[] {
 
 /**
  * Changes the last character of the users, of the names of all members, and of random ids. The traces of a recording's further
- * conversations are renamed too, because no two users send the same span.
+ * conversations are renamed too, because no two users send the same span. So is every UUID: with the same id of a checkpoint, a line
+ * or a thread, the copy would be a fork.
  */
 function renamerOf(halves: readonly Conversation[], contexts: Sample): Edit {
-  // With the same id of a thread, a transcript is a fork.
-  const threads = [...contexts.values()]
-    .flat()
-    .filter(({ key }) => key === "codex-line:session_meta")
-    .flatMap(({ payload }) => /"id":"([^"]+)"/.exec(Buffer.from(payload).toString())?.[1] ?? []);
   const traces = [...contexts.keys()].flatMap((id) => /\/traces\/([\da-f]{32})$/.exec(id)?.[1] ?? []);
   const names = halves.flatMap(({ users, members, messages }) => [
     ...users.flatMap((user) => [user, encodeURIComponent(user)]),
     ...members.map(({ contextId }) => contextId.replace(/^.*\/(?:subagents%2F(?:agent-)?)?/, "")),
     ...messages.map(({ responseId = "" }) => responseId).filter(looksRandom),
   ]);
-  return replacerOf(
-    [...names, ...traces, ...threads],
+  const renamed = replacerOf(
+    [...names, ...traces],
     (name) => name.slice(0, -1) + (name.endsWith("0") ? "1" : "0"),
+  );
+  return (text) => withOtherUuids(renamed(text));
+}
+
+/** Changes the first digit of the last group, which keeps the order of ids that begin with a time. */
+function withOtherUuids(text: string): string {
+  return text.replaceAll(
+    /([\da-f]{8}(?:-[\da-f]{4}){3}-)([\da-f])(?=[\da-f]{11})/g,
+    (_, start: string, digit: string) => start + (Number.parseInt(digit, 16) ^ 8).toString(16),
   );
 }
 

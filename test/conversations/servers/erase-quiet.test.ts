@@ -58,10 +58,6 @@ function edited(sample: Sample, edit: (text: string) => string): Sample {
   return new Map(Array.from(sample, ([id, entries]) => [edit(id), entries.map(entryOf)]));
 }
 
-/** A thread with the same checkpoint ids would be a fork. */
-const withOtherCheckpoints = (text: string): string =>
-  text.replaceAll(/(?<=-6[\da-f]{3}-[\da-f]{4}-)[\da-f]{4}/g, "0000");
-
 const recordings = recordingsWith(
   "twins.langchain+openinference",
   "twins.adk",
@@ -79,7 +75,7 @@ test.each(recordings.map((file) => [`${file.scenario}.${file.name}`, file] as co
     const person = await copyOf(file, north, "same ids");
     const neighbour = await copyOf(file, north, "other ids");
     const foreigner = await copyOf(file, south, "same ids");
-    const samples = [person.sample, edited(neighbour.sample, withOtherCheckpoints), foreigner.sample];
+    const samples = [person.sample, neighbour.sample, foreigner.sample];
     await Promise.all(samples.map((sample) => storeSample(url, sample)));
     const name = person.id.slice(person.id.lastIndexOf("/") + 1);
     await say(`${north}chats/${name}`, "The same number in another application.", "somebody");
