@@ -32,10 +32,9 @@ export function hasAgent(halves: readonly AgentHalf[], agent: string): boolean {
   );
 }
 
-/** Returns the values that are worth offering. Side calls have names too, but use no tools. */
-export function offeredAgentsOf(half: AgentHalf): Set<string> {
-  const names = new Set([offeredApplicationOf(half), ...(half.agents ?? [])]);
-  for (const { kind, agent } of half.steps) if (kind === "tool" && agent !== undefined) names.add(agent);
+/** Returns the values that are worth offering. `toolAgents` are those of its tool calls: side calls have names too, but use no tools. */
+export function offeredAgentsOf(half: AgentHalf, toolAgents: Iterable<string>): Set<string> {
+  const names = new Set([offeredApplicationOf(half), ...(half.agents ?? []), ...toolAgents]);
   names.delete("");
   return names;
 }

@@ -306,7 +306,7 @@ export function timeMsOf({ timeNs = 0n }: Message): number {
   return Number(timeNs / nsPerMs);
 }
 
-function isTime(ms: number): boolean {
+export function isTime(ms: number): boolean {
   return ms > 0 && ms <= timeMsMax;
 }
 

@@ -8,12 +8,13 @@ import { compareCodePoints } from "../../core/entry.ts";
 import { builtInLabelNames, type Labels, splitLabel } from "../../core/labels.ts";
 import { limits } from "../../core/limits.ts";
 import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import { PackedCursor } from "../../indexes/catalog/packed-steps.ts";
+import { stepCursorOf } from "../../indexes/catalog/row-body.ts";
 import { offeredAgentsOf } from "../../readers/agents.ts";
 import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import type { Row } from "../../readers/rows/row.ts";
-import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { keptText } from "../../readers/rows/step-rows.ts";
 import { rowFlags } from "../../record/store/catalog-store.ts";
-import { stepsOfUser } from "../list/own-part.ts";
 import { type Question, usersOf } from "../list/question.ts";
 import { isDuring } from "../steps/chat-selection.ts";
 import { orderedLabelNames } from "../usage/label-names.ts";
@@ -22,6 +23,13 @@ interface LabelValues {
   readonly name: string;
   readonly values: string[];
   readonly hasMore: boolean;
+}
+
+/** What a conversation with selected steps offers. */
+interface Offer {
+  readonly labels: ReadonlySet<string>;
+  /** Of all its steps. */
+  readonly toolAgents: ReadonlySet<string>;
 }
 
 /** The number of conversations that have each value. */
@@ -45,6 +53,7 @@ export class Choices {
   readonly #bounds: typeof sampleBounds;
   readonly #agents: Frequencies = new Map();
   readonly #labels = new Map<string, Frequencies>();
+  readonly #packed = new PackedCursor();
 
   /** Only the prefix, the user and the period of the question apply. Unless `isWhole`, it takes a sample. */
   constructor(question: Question, isWhole: boolean) {
@@ -64,15 +73,15 @@ export class Choices {
     this.add(newest.rows.map(({ row }) => row));
     // A quiet environment, such as staging, may be among the failures but not among the newest chats.
     const failed = newest.next && (await view.rows({ ...sample, flags: rowFlags.failed }));
-    for (const { row } of failed?.rows ?? []) this.#addLabels(this.#selectedSteps(row));
+    for (const { row } of failed?.rows ?? []) this.#addLabels(this.#offerOf(row)?.labels ?? []);
   }
 
   add(rows: readonly Row[]): void {
     for (const row of rows) {
-      const steps = isDuplicate(row, wholeLedger) ? [] : this.#selectedSteps(row);
-      if (steps.length === 0) continue;
-      for (const agent of offeredAgentsOf(row)) this.#count(this.#agents, agent);
-      this.#addLabels(steps);
+      const offer = isDuplicate(row, wholeLedger) ? undefined : this.#offerOf(row);
+      if (offer === undefined) continue;
+      for (const agent of offeredAgentsOf(row, offer.toolAgents)) this.#count(this.#agents, agent);
+      this.#addLabels(offer.labels);
     }
   }
 
@@ -88,21 +97,26 @@ export class Choices {
     return { agents: ranked(this.#agents).slice(0, agents), labels };
   }
 
-  #selectedSteps({ steps, users }: Row): StepRow[] {
+  #offerOf(row: Row): Offer | undefined {
     const { user, during } = this.#question;
-    if (user !== "" && !users.includes(user)) return [];
-    return stepsOfUser(steps, user).filter(({ timeMs }) => isDuring(timeMs, during));
+    if (user !== "" && !row.users.includes(user)) return undefined;
+    const [labels, toolAgents, ownUser] = [new Set<string>(), new Set<string>(), keptText(user)];
+    const cursor = stepCursorOf(row, this.#packed);
+    let previous: Labels | undefined;
+    let isSelected = false;
+    for (let step; (step = cursor.next()) !== undefined;) {
+      if (step.kind === "tool" && step.agent !== undefined) toolAgents.add(step.agent);
+      if ((user !== "" && (step.user ?? ownUser) !== ownUser) || !isDuring(step.timeMs, during)) continue;
+      isSelected = true;
+      if (step.labels !== previous) for (const label of step.labels ?? []) labels.add(label);
+      previous = step.labels;
+    }
+    return isSelected ? { labels, toolAgents } : undefined;
   }
 
-  /** Takes the steps of one conversation. */
-  #addLabels(steps: readonly StepRow[]): void {
-    const own = new Set<string>();
-    let previous: Labels | undefined;
-    for (const { labels } of steps) {
-      if (labels !== previous) for (const label of labels ?? []) own.add(label);
-      previous = labels;
-    }
-    for (const { name, value } of own.values().map(splitLabel))
+  /** Takes those of one conversation. */
+  #addLabels(labels: Iterable<string>): void {
+    for (const { name, value } of Array.from(labels, splitLabel))
       if (this.#labels.size < countedNamesMax || this.#labels.has(name) || builtInLabelNames.includes(name))
         this.#count(
           this.#labels.getOrInsertComputed(name, () => new Map()),

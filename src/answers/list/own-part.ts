@@ -7,19 +7,11 @@
 
 import type { Line, ListedRow } from "../../readers/rows/row.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { keptText, type StepRow } from "../../readers/rows/step-rows.ts";
 import type { Conversation, PlacedMessage } from "../../readers/conversation.ts";
 import { excerptsOfUser, summaryOfSteps } from "../../readers/summary.ts";
 import { hasSeveralUsers, isShared } from "../steps/chat-selection.ts";
 import type { Chat } from "./chat.ts";
 import type { Question } from "./question.ts";
-
-/** Takes the steps of a whole chat. The empty `user` has all. */
-export function stepsOfUser(steps: readonly StepRow[], user: string): readonly StepRow[] {
-  if (user === "" || steps[0]?.user === undefined) return steps;
-  const value = keptText(user);
-  return steps.filter((step) => step.user === value);
-}
 
 export function messagesOfUser(halves: readonly Conversation[], user: string): PlacedMessage[] {
   return halves
@@ -34,8 +26,9 @@ export function summaryOfSelected(
   { selection, user }: Question,
 ): ConversationSummary {
   const { halves } = chat;
-  const selected = selection.stepsOf(chat);
   const isDivided = user !== "" && hasSeveralUsers(halves);
+  if (!isDivided && selection.isPlainlyWhole(chat)) return whole;
+  const selected = selection.stepsOf(chat);
   if (selected.isWhole && !isDivided) return whole;
   const words = isDivided && isShared(halves) && { user, ...excerptsOfUser(linesOfUser(halves, user), user) };
   return summaryOfSteps({ ...whole, ...words }, { ...selected, timesMs: selection.timesOf(chat) });

@@ -8,6 +8,8 @@
 import { hasLabels, type Labels } from "../../core/labels.ts";
 import { limits } from "../../core/limits.ts";
 import type { Period } from "../../core/period.ts";
+import { PackedCursor } from "../../indexes/catalog/packed-steps.ts";
+import { stepCursorOf } from "../../indexes/catalog/row-body.ts";
 import type { Selection } from "../../indexes/search/selection.ts";
 import type { RowQuery } from "../../record/store/catalog-store.ts";
 import { hasAgent } from "../../readers/agents.ts";
@@ -17,7 +19,7 @@ import { pairingOf } from "../../readers/rows/chat-pairing.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userValueOf } from "../../readers/rows/step-values.ts";
-import { ownTimesOf } from "../../readers/summary.ts";
+import { isTime, ownTimesOf } from "../../readers/summary.ts";
 import { completedSteps } from "../../readers/twins/copied-users.ts";
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import { StepFilter } from "./step-filter.ts";
@@ -66,6 +68,8 @@ export class ChatSelection {
   /** A list asks for the steps of a chat several times. */
   readonly #selected = new WeakMap<ChatRows, SelectedSteps>();
   readonly #paired = new WeakMap<ChatRows, ChatSteps>();
+  readonly #plainlyWhole = new WeakMap<ChatRows, boolean>();
+  readonly #packed = new PackedCursor();
   /** Those of the last step. The steps of a turn share the array, so they are tested once. */
   #labels: Labels | undefined;
   #hasWantedLabels: boolean;
@@ -103,6 +107,21 @@ export class ChatSelection {
     if (labels !== this.#labels) this.#hasWantedLabels = hasLabels(labels, this.#filters.labels);
     this.#labels = labels;
     return this.#hasWantedLabels;
+  }
+
+  /** If true, `stepsOf` is whole and the chat is in the period. It holds for most chats, and makes no object for a step. */
+  isPlainlyWhole(chat: ChatRows): boolean {
+    return this.#plainlyWhole.getOrInsertComputed(chat, () => {
+      const { halves, doubtful = [], forked } = chat;
+      const [only] = halves;
+      if (only === undefined || halves.length + doubtful.length > 1) return false;
+      if (only.overlaps !== undefined || forked !== undefined) return false;
+      const cursor = stepCursorOf(only, this.#packed);
+      let hasSteps = false;
+      for (let step; (step = cursor.next()) !== undefined; hasSteps = true)
+        if (!isTime(step.timeMs) || !this.#stepFilter.isInPeriod(step) || !this.hasTurnOf(step)) return false;
+      return hasSteps;
+    });
   }
 
   stepsOf(chat: ChatRows): SelectedSteps {
@@ -145,7 +164,7 @@ export class ChatSelection {
   }
 
   isInPeriod(chat: ChatRows<ListedRow>): boolean {
-    return this.during === undefined || this.timesOf(chat).length > 0;
+    return this.during === undefined || this.isPlainlyWhole(chat) || this.timesOf(chat).length > 0;
   }
 
   #allStepsOf(chat: ChatRows): ChatSteps {
