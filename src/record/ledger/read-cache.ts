@@ -19,7 +19,7 @@ import type { ContextState } from "./context-state.ts";
 import { decodeStored } from "./data-loss.ts";
 import { EntryRun } from "./entry-run.ts";
 import type { LedgerCore } from "./ledger-core.ts";
-import type { Head, ReadRange, StoredEntry } from "./store-port.ts";
+import type { Head, NewRow, ReadRange, StoredEntry } from "./store-port.ts";
 
 interface CachedContext {
   readonly state: ContextState;
@@ -120,14 +120,14 @@ export class ReadCache implements ExpiringCache {
   }
 
   /** Takes entries that anybody may see from now on. */
-  advanced(state: ContextState, rows: readonly StoredEntry[]): void {
+  advanced(state: ContextState, rows: readonly (StoredEntry | NewRow)[]): void {
     const cached = this.#valid(state) ?? this.#admitIfNewTrace(state, rows);
     if (cached === undefined) return;
     if (rows.length > limits.readPageEntries || cached.through - cached.readThrough >= unreadEntriesMax)
       return this.forget(state.id);
     for (const row of rows) {
       if (row.sequence !== cached.through + 1) continue;
-      const { key } = decodeStored(row);
+      const { key } = "key" in row ? row : decodeStored(row);
       if (key === erasureKey) return this.forget(state.id);
       cached.through = row.sequence;
       cached.runs.get(undefined)?.append(row);

@@ -109,7 +109,7 @@ export function looseValuesOf(
 
 function costsIn(attributes: JsonObject): Place[] {
   return Object.keys(attributes)
-    .filter((name) => costName.test(name) && Number(scalarText(attributes[name])) > 0)
+    .filter((name) => /cost/i.test(name) && costName.test(name) && Number(scalarText(attributes[name])) > 0)
     .slice(0, bounds.counts)
     .map((name) => placeOf("attribute", name));
 }
