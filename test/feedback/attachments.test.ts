@@ -257,6 +257,15 @@ test("the titles that quote a message go with it, and other titles stay", async 
   expect(await stored(`${id}/@feedback`, feedbackKey, "title")).toEqual([titles[0], titles[2]]);
 });
 
+test("a title goes with its message, although another message is a piece of it", async () => {
+  const [id, content] = ["chats/order", "Please cancel order A12345, I live at 5 Elm Street"];
+  await admin.append(id, "message", { role: "user", content });
+  await admin.append(id, "message", { role: "user", content: "A12345" });
+  await admin.setTitle(id, content);
+  expect((await run(["erase", `${id}@1`], [`erase:${id}`])).code).toBe(0);
+  expect(await stored(`${id}/@feedback`, feedbackKey, "title")).toEqual([]);
+});
+
 test("a stored title that quotes the message makes its erasure incomplete", async () => {
   const [id, head] = ["pydantic/conversations/titled", crypto.randomUUID()];
   const parts = [{ part_kind: "user-prompt", content: "My ferret has a rash since Monday." }];

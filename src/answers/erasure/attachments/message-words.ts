@@ -77,9 +77,12 @@ export class MessageWords {
   /** Tells if a title has the erased words, or a piece of them that no other message has, as one that was cut from a question does. */
   isQuotedByTitle(title: string): boolean {
     const wording = wordingOf(title);
-    const isQuote = (text: Wording): boolean =>
-      (isRare(wording) && text.includes(wording)) || (isRare(text) && ` ${wording} `.includes(` ${text} `));
-    return this.#rivals.keys().some(isQuote) && !this.others.flatMap(wordingsOf).some(isQuote);
+    const quoted = this.#rivals.keys().flatMap((text) => {
+      if (text.includes(wording)) return [wording];
+      return ` ${wording} `.includes(` ${text} `) ? [text] : [];
+    });
+    const others = this.others.flatMap(wordingsOf);
+    return quoted.some((piece) => isRare(piece) && !others.some((text) => text.includes(piece)));
   }
 
   isIn(message: Message): boolean {
