@@ -44,6 +44,14 @@ test.each(["7", "sales"])("a chat with only the scope %s stays, and the erasure 
   expect(await left(`team-${user}`)).toBe(0);
 });
 
+test("a chat that names another user stays without a gap", async () => {
+  const id = await save("named", "9");
+  const record = { conversation_id: "named", scope: "9", metadata: {} };
+  await client.append(id, "record", record, { metadata: { user: "10" } });
+  const { complete, stays } = await erasedBy(client, { user: "9", prefix: "pydantic/" });
+  expect([complete, Object.keys(stays), await left("named")]).toEqual([true, [id], 1]);
+});
+
 test("a scope that no team has by chance is the user", async () => {
   await save("mail", "ann@example.com");
   expect(await erasedBy(client, { user: "ann@example.com" })).toEqual({

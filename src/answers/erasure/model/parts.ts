@@ -23,7 +23,9 @@ export interface Stay {
   readonly why: string;
   /** Set if the reason is about some of its entries only. */
   readonly usersEntries?: UsersEntries;
-  /** Set if the list has it for the user. It makes the erasure incomplete, unless the request keeps what is related. */
+  /** Set if the list has it for the user. */
+  readonly isListed?: true;
+  /** It makes the erasure incomplete, unless the request keeps what is related. */
   readonly gap?: string;
 }
 

@@ -24,15 +24,17 @@ export async function stayOfScope(
 ): Promise<Stay | undefined> {
   const [only, second] = conversations.filter(({ users }) => users?.includes(user));
   if (isDistinctiveId(user) || only?.plan.source !== "pydantic-ai" || second !== undefined) return undefined;
-  const { plan } = only;
+  const { plan, users = [] } = only;
   const isNamed = await unlessFailed(
     port,
     port.read((outlines) => namesUser(outlines, plan, user)),
   );
   if (isNamed === true) return undefined;
+  const stay = { contextId: plan.id, why, isListed: true } as const;
+  if (users.some((each) => each !== user)) return stay;
   const command = commandLine(["converge-ledger", "erase", "--conversation", plan.id]);
   const gap = `${plan.id} has the user's id only as its scope, and stays; keep it with --no-related, or erase it if it is the user's: ${command}`;
-  return { contextId: plan.id, why, gap };
+  return { ...stay, gap };
 }
 
 /** The users of a stretch may have its scope too. */

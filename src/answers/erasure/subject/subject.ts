@@ -93,12 +93,12 @@ async function* planChats(erasure: Erasure, speaker?: string): AsyncGenerator<Er
   return chats;
 }
 
-/** Returns the user's chats after their erasure, except those with a gap of their own. With `onlyTraces` the stored ones are meant to stay. */
+/** Returns the user's chats after their erasure, except those that are reported to stay. With `onlyTraces` the stored ones are meant to stay. */
 export async function* leftChats(
   { erasure, chosen }: Subject,
   user: string,
 ): AsyncGenerator<ErasureEvent, string[]> {
-  const reported = contextsOf(chosen.stays.filter(({ gap }) => gap !== undefined));
+  const reported = contextsOf(chosen.stays.filter(({ isListed }) => isListed));
   const listed = (yield* listChats(erasure, user)).filter(({ id, twins }) =>
     reported.isDisjointFrom(new Set([id, ...twins])),
   );
