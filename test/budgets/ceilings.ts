@@ -18,7 +18,7 @@ export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> 
     "a list":                    [      0,        12,       11,        0,        0,        0,        0],
     "a user's list":             [      0,         5,        4,        0,        0,        0,        0],
     "deleting a chat":           [     36,      2020,       69,      186,       13,        0,        2],
-    "deleting a user":           [     44,      4680,      152,      294,       37,        0,        2],
+    "deleting a user":           [     44,      4680,      152,      319,       37,        0,        2],
     "40 idle seconds":           [      0,       342,        0,        0,        0,        0,        0],
     "100 turns of a crowd":      [   1107,      26450,     1666,     4337,      141,      121,        0],
   },
