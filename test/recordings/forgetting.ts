@@ -10,6 +10,7 @@ import { erasedBy } from "../conversations/erasure-events.ts";
 import { fileContents, patternsIn } from "../support/file-contents.ts";
 import { withRepeats } from "../support/release-tier.ts";
 import { scrape } from "../support/scrape.ts";
+import { testSeed } from "../support/test-seed.ts";
 import { patienceMs, until } from "../support/until.ts";
 import { type Copy, copyOf, wordOf } from "./copies.ts";
 import { type RecordingFile, recordingFiles } from "./recordings.ts";
@@ -24,14 +25,18 @@ interface Scene {
 
 const nameOf = ({ scenario, name }: RecordingFile): string => `${scenario}.${name}`;
 
-/** Returns the named recordings, and all others in the release tier. */
-export function recordingsWith(...names: readonly string[]): RecordingFile[] {
+/** Returns the named recordings, and in the release tier one in `stride` of the others. The seed chooses among them. */
+export function recordingsWith(names: readonly string[], stride: number = 1): RecordingFile[] {
   // Only their times join the halves of the one that is left out, and a copy has other times.
   const twins = recordingFiles("twins").filter(({ name }) => name !== "openai-agents+no-text");
   const { named = [], rest = [] } = Object.groupBy([...recordingFiles(), ...twins], (file) =>
     names.includes(nameOf(file)) ? "named" : "rest",
   );
-  return withRepeats(named, rest);
+  const seed = testSeed(0);
+  return withRepeats(
+    named,
+    rest.filter((_, at) => (at + seed) % stride === 0),
+  );
 }
 
 /** `directories` returns the places of the storage's files. */

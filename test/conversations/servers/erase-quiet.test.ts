@@ -58,13 +58,13 @@ function edited(sample: Sample, edit: (text: string) => string): Sample {
   return new Map(Array.from(sample, ([id, entries]) => [edit(id), entries.map(entryOf)]));
 }
 
-const recordings = recordingsWith(
+const recordings = recordingsWith([
   "twins.langchain+openinference",
   "twins.adk",
   "twins.pydantic-ai",
   "chat.ai-sdk",
   "orders.ai-sdk+current",
-).filter(({ scenario, name }) =>
+]).filter(({ scenario, name }) =>
   ["twins", "chat"].includes(scenario) ? !/claude|adk-python/.test(name) : name === "ai-sdk+current",
 );
 

@@ -20,7 +20,12 @@ setDefaultTimeout((isReleaseTier ? 120 : 8) * patienceMs);
 
 test("no file has a word of an erased recording, and the others are whole", async () => {
   await using server = await startServerProcess();
-  const files = recordingsWith("review.codex", "refunds.mastra", "ferry.claude-otel", "twins.openai-agents");
+  const files = recordingsWith([
+    "review.codex",
+    "refunds.mastra",
+    "ferry.claude-otel",
+    "twins.openai-agents",
+  ]);
   await forgetRecordings(server.url, files, () => [server.data]);
 });
 
@@ -70,7 +75,9 @@ test.skipIf(lacksPostgres)("no table of PostgreSQL has a word after compact (nee
     return join(postgres.data, "base", String(oid));
   };
   await eraseBesideNeighbours(server.url, client, async (word) => filesWith(await compacted(), word));
-  await forgetRecordings(server.url, recordingsWith("twins.pydantic-ai"), async () => [await compacted()]);
+  await forgetRecordings(server.url, recordingsWith(["twins.pydantic-ai"], 8), async () => [
+    await compacted(),
+  ]);
 });
 
 async function startCluster(
@@ -104,7 +111,7 @@ test("no node of a cluster has a word afterwards", async () => {
       .take(1)
       .toArray(),
   );
-  await forgetRecordings(first.url, recordingsWith("twins.adk"), () => nodes.map(({ data }) => data));
+  await forgetRecordings(first.url, recordingsWith(["twins.adk"], 16), () => nodes.map(({ data }) => data));
 });
 
 test("a cluster names a new quote, and a new trace that repeats a question", async () => {

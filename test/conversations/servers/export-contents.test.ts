@@ -47,12 +47,12 @@ const tracedWithoutUser = [
   "orders.adk+schema-1",
   "orders.litellm",
 ];
-const files = recordingsWith(
+const files = recordingsWith([
   "twins.langchain+openinference",
   "twins.adk",
   "history.langgraph-edited",
   "refunds.mastra",
-).filter(({ scenario, setup }) => !tracedWithoutUser.includes(`${scenario}.${setup}`));
+]).filter(({ scenario, setup }) => !tracedWithoutUser.includes(`${scenario}.${setup}`));
 /** A gateway that names the user in traces of its own is a second application. */
 const inTwoApplications = /^gateways\.litellm.*\+apart/;
 test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))(
