@@ -32,7 +32,7 @@ import { type BufferedAuditLog, createAuditLog, createLog, lineOutput, logStyle 
 import { keepDataOutOfGit } from "./system/make-data-directory.ts";
 import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
 import { findMemoryLimit, type MemoryLimit } from "./system/memory-limit.ts";
-import { runtimeSettings, wantsRuntimeSettings } from "./system/runtime-settings.ts";
+import { lackingRuntimeSettings } from "./system/runtime-settings.ts";
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
 
 const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
@@ -102,11 +102,9 @@ async function postgresOf(
 /** Runs a server until a signal or a part that keeps failing ends it. */
 async function serve({ config, settings, warnings, settingsPath }: Resolved<"server">): Promise<number> {
   const memory = findMemoryLimit(config.memoryMib);
-  if (
-    Bun.isStandaloneExecutable &&
-    wantsRuntimeSettings({ env: process.env, memoryBytes: memory.bytes, settingsPath })
-  )
-    (await import("./system/restart.ts")).restartWith(runtimeSettings, process.argv.slice(2).length);
+  const lacking = lackingRuntimeSettings({ env: process.env, memoryBytes: memory.bytes, settingsPath });
+  if (Bun.isStandaloneExecutable && lacking !== undefined)
+    (await import("./system/restart.ts")).restartWith(lacking, process.argv.slice(2).length);
   const log = createProcessLog(config);
   for (const warning of warnings) log.warn(warning);
   if (memory.bytes < memoryBytesMin)

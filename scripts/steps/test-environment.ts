@@ -26,7 +26,7 @@ const shortLived = {
   // No core is free for threads that help the collector, so they only add the cost of waking and of waiting for each other.
   BUN_JSC_numberOfGCMarkers: "1",
   BUN_JSC_useConcurrentGC: "0",
-  BUN_JSC_useWarmUpMarkedBlocks: "0",
+  BUN_JSC_useWarmUpMarkedBlocks: "false",
   // Freed memory stays with the process of a test file, which saves a third of its time in the kernel.
   MIMALLOC_PURGE_DELAY: "-1",
   MIMALLOC_PURGE_HOLES: "0",

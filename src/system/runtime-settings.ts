@@ -9,20 +9,34 @@ import { statSync } from "node:fs";
 import { ampleMemoryBytes } from "../core/memory-shares.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 
-export const runtimeSettings = {
+/** They depend on each other. */
+const heapSettings = {
   // Collect by allocation, not by timers: even a collection of little garbage visits all compiled code of its thread.
   BUN_GC_TIMER_DISABLE: "1",
   BUN_JSC_collectionTimerMaxPercentCPU: "0.002",
-  // Collect when a heap has grown by two fifths. By default it may double, and triple on a machine with 16 GiB or more.
-  BUN_JSC_smallHeapGrowthFactor: "1.4",
-  BUN_JSC_heapGrowthMaxIncrease: "0.4",
+  // Collect when a heap has grown by three tenths. By default it may double, and triple on a machine with 16 GiB or more.
+  BUN_JSC_smallHeapGrowthFactor: "1.3",
+  BUN_JSC_heapGrowthMaxIncrease: "0.3",
   // With that growth, the default of a third would make every collection a full one.
-  BUN_JSC_minEdenToOldGenerationRatio: "0.23",
-  // By default the last tier compiles a function after 64,000 steps. Under a moderate load that takes more CPU than it saves.
-  BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
+  BUN_JSC_minEdenToOldGenerationRatio: "0.18",
+  // By default a further thread prepares pages for the heap, and competes with appends for the cores.
+  BUN_JSC_useWarmUpMarkedBlocks: "false",
   // By default the free parts of pages go back every 100 ms, and the next turn needs them again.
   MIMALLOC_PURGE_HOLES_MIN_INTERVAL: "2000",
 } as const;
+
+const compilerSettings = {
+  // A turn runs much code a few times. So the first tiers compile it sooner, and inline half as much, which makes compiling cheaper.
+  BUN_JSC_thresholdForJITAfterWarmUp: "200",
+  BUN_JSC_thresholdForOptimizeAfterWarmUp: "400",
+  BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "400",
+  BUN_JSC_maximumFunctionForCallInlineCandidateBytecodeCostForDFG: "40",
+  BUN_JSC_maximumFunctionForClosureCallInlineCandidateBytecodeCostForDFG: "40",
+  // By default the last tier compiles a function after 64,000 steps. Under a moderate load that takes more CPU than it saves.
+  BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
+} as const;
+
+export const runtimeSettings: Readonly<Record<string, string>> = { ...heapSettings, ...compilerSettings };
 
 export interface Start {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -30,13 +44,18 @@ export interface Start {
   readonly settingsPath: string | undefined;
 }
 
-/** Tells if a server should start again with the settings. They depend on each other, so it adds none if the environment differs in one. */
-export function wantsRuntimeSettings({ env, memoryBytes, settingsPath }: Start): boolean {
+/** Returns the settings with which a server should start again. There are none if the environment differs in one for the heap. */
+export function lackingRuntimeSettings({
+  env,
+  memoryBytes,
+  settingsPath,
+}: Start): Record<string, string> | undefined {
   // With less, the gauge decides when to collect.
-  if (memoryBytes < ampleMemoryBytes) return false;
+  if (memoryBytes < ampleMemoryBytes) return undefined;
   // A pipe cannot be read a second time.
   if (settingsPath !== undefined && unlessThrown(() => statSync(settingsPath).isFile()) !== true)
-    return false;
-  const lacking = Object.entries(runtimeSettings).filter(([name, value]) => env[name] !== value);
-  return lacking.length > 0 && lacking.every(([name]) => env[name] === undefined);
+    return undefined;
+  if (Object.entries(heapSettings).some(([name, value]) => (env[name] ?? value) !== value)) return undefined;
+  const lacking = Object.entries(runtimeSettings).filter(([name]) => env[name] === undefined);
+  return lacking.length === 0 ? undefined : Object.fromEntries(lacking);
 }

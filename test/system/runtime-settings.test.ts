@@ -4,14 +4,18 @@ import { describe, expect, test } from "bun:test";
 import { readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ampleMemoryBytes } from "../../src/core/memory-shares.ts";
-import { runtimeSettings, wantsRuntimeSettings } from "../../src/system/runtime-settings.ts";
+import { lackingRuntimeSettings, runtimeSettings } from "../../src/system/runtime-settings.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
-import { startServerProcess } from "../support/server-process.ts";
+import { compilerSettings, startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 
 const ample = ["--memory-mib", "4096"];
-const settingWords = Object.entries(runtimeSettings).map(([name, value]) => `${name}=${value}`);
+/** The servers of tests inherit other thresholds for the compiler. */
+const settingWords = Object.entries(runtimeSettings).map(
+  ([name, value]) => `${name}=${compilerSettings[name] ?? value}`,
+);
+const usual = { env: {}, memoryBytes: ampleMemoryBytes, settingsPath: undefined };
 
 function wordsOf(pid: number, file: "environ" | "cmdline"): string[] {
   return readFileSync(`/proc/${pid}/${file}`, "utf8").split("\0").slice(0, -1);
@@ -26,9 +30,14 @@ test.each([
   ["one of the settings", { env: { BUN_GC_TIMER_DISABLE: "1" } }, true],
   ["another value for one", { env: { BUN_GC_TIMER_DISABLE: "0" } }, false],
   ["all of them, as after the restart", { env: runtimeSettings }, false],
-])("wantsRuntimeSettings() with %s", (_, start, wants) => {
-  const usual = { env: {}, memoryBytes: ampleMemoryBytes, settingsPath: undefined };
-  expect(wantsRuntimeSettings({ ...usual, ...start })).toBe(wants);
+])("lackingRuntimeSettings() with %s", (_, start, wants) => {
+  expect(lackingRuntimeSettings({ ...usual, ...start }) !== undefined).toBe(wants);
+});
+
+test("another threshold of the compiler stays, and the other settings are added", () => {
+  const env = { BUN_JSC_thresholdForJITAfterWarmUp: "500" };
+  const { BUN_JSC_thresholdForJITAfterWarmUp: _own, ...others } = runtimeSettings;
+  expect(lackingRuntimeSettings({ ...usual, env })).toEqual(others);
 });
 
 test.skipIf(process.platform !== "linux")(
