@@ -54,6 +54,8 @@ export async function recordAdapters({ checkout, executable, folder }: Release):
   await rm(`${folder}/adapters`, { recursive: true, force: true });
   await runStep("write");
   await outputOf([executable, "backup", `${folder}/adapters/backup`, "--without-key", "--url", server.url]);
+  // It would keep the backup out of the repository.
+  await rm(`${folder}/adapters/backup/.gitignore`, { force: true });
   await runStep("resume");
   await Bun.write(
     `${folder}/adapters/expected.json.gz`,
