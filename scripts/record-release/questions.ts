@@ -30,7 +30,7 @@ import { sharedValueReads } from "./shared-values.ts";
 type Exchanges = LedgerAnswers["exchanges"];
 
 /** Fields that are no stored data: wording, scores, ages, the date of the built-in prices, and the state of the running server. */
-const unpinned = new Set([
+export const unpinned: ReadonlySet<string> = new Set([
   "message",
   "detail",
   "details",
@@ -40,6 +40,7 @@ const unpinned = new Set([
   "durability",
   "seconds",
   "listDate",
+  "builtInDate",
 ]);
 
 export async function askAll(

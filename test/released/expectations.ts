@@ -6,6 +6,7 @@ import {
   send,
   type Target,
 } from "../../scripts/record-release/calls.ts";
+import { unpinned } from "../../scripts/record-release/questions.ts";
 import { environmentFor } from "../../scripts/record-release/release.ts";
 import { runExecutable } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
@@ -14,7 +15,7 @@ import { until } from "../support/until.ts";
 export async function expectAnswers(server: Target, exchanges: readonly Exchange[]): Promise<void> {
   for (const { call, answer: recorded } of exchanges) {
     const isScan = call.path.endsWith("/ScanEntries");
-    const answer = isScan ? withoutHeartbeats(recorded) : withoutNarrowedNumbers(call, recorded);
+    const answer = isScan ? withoutHeartbeats(recorded) : pinnedPartOf(call, recorded);
     const given = isScan ? await undelayedScan(server, call, answer) : await completeAnswer(server, call);
     const asked = JSON.stringify(call).slice(0, 300);
     expect(given, asked).toMatchObject(answer);
@@ -47,12 +48,13 @@ function withoutHeartbeats(answer: Answer): Answer {
   return { ...answer, body: answer.body.filter((message) => !Bun.deepEquals(message, {})) };
 }
 
-/** Up to 0.7.0, a row in a list by label had the numbers of the whole chat. */
-function withoutNarrowedNumbers({ path }: Call, answer: Answer): Answer {
-  if (!/^\/v1\/conversations\?.*\blabel=/.test(path)) return answer;
-  const narrowed = ["turns", "inputTokens", "outputTokens", "spend", "started", "ended", "durationMs"];
+/** Earlier releases have recorded more fields. Up to 0.7.0, a row in a list by label had the numbers of the whole chat. */
+function pinnedPartOf({ path }: Call, answer: Answer): Answer {
+  const narrowed = /^\/v1\/conversations\?.*\blabel=/.test(path)
+    ? ["turns", "inputTokens", "outputTokens", "spend", "started", "ended", "durationMs"]
+    : [];
   const text = JSON.stringify(answer, (name, value: unknown) =>
-    narrowed.includes(name) ? undefined : value,
+    unpinned.has(name) || narrowed.includes(name) ? undefined : value,
   );
   return JSON.parse(text) as Answer;
 }
