@@ -1,4 +1,5 @@
 import { clientPort } from "../readers/client-port.ts";
+import { feedbackContextOf } from "../readers/feedback/contexts.ts";
 import { identify, membersOfKnown } from "../readers/members.ts";
 import { outlinePort } from "../readers/read-context.ts";
 import { notify } from "./notices.ts";
@@ -27,6 +28,8 @@ export async function tellLeftOut(
   const members = (await read().catch(() => session.signal.throwIfAborted())) ?? [];
   const others = new Map(members.map((member) => [member.contextId, member.role]));
   others.delete(contextId);
+  // The erasure of a context takes its feedback.
+  if (command === "erase") others.delete(feedbackContextOf(contextId));
   const id = members[0]?.contextId;
   if (id === undefined || others.size === 0) return;
   const counts = Array.from(
