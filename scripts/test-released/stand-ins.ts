@@ -24,6 +24,8 @@ const renamedModules = [
   ["mark-follower.ts", "marker-follower.ts", "MarkerFollower as MarkFollower"],
 ];
 
+const priceVersionModule = "src/readers/prices/list/built-in-version.ts";
+
 /** Returns the text of each stand-in by its path in a tree that is still as released. */
 export async function standInsFor(tree: string): Promise<Map<string, string>> {
   return new Map([
@@ -37,6 +39,8 @@ export async function standInsFor(tree: string): Promise<Map<string, string>> {
     ...["src/cli/cli.ts", "src/cli/cli-io.ts", "test/support/ledger-listeners.ts", ...patchedModules].map(
       (path) => [path, `export * from ${own(path)};`] as const,
     ),
+    // Tests expect this date in the server's answers.
+    [priceVersionModule, `export * from ${own(priceVersionModule)};`],
     ...renamedModules.map(([released, current, names]) => {
       const folder = "src/answers/erasure/late/";
       return [folder + released, `export { ${names} } from ${own(folder + current)};`] as const;
