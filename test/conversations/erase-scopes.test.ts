@@ -2,8 +2,10 @@
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
+import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
+import { turnSpans } from "./customer-chats.ts";
 import { entriesWith } from "./erasing.ts";
 import { erasedBy } from "./erasure-events.ts";
 
@@ -42,6 +44,47 @@ test.each(["7", "sales"])("a chat with only the scope %s stays, and the erasure 
     stays: {},
   });
   expect(await left(`team-${user}`)).toBe(0);
+});
+
+/** Stores and traces a chat, and deletes the stored half as the adapter does. Returns the id of that half. */
+async function saveAndDelete(name: string, scope: string, tracedUser?: string): Promise<string> {
+  const id = `pydantic/conversations/${name}`;
+  const [question, answer, responseId] = [`about ${name}`, "Noted.", `resp_${crypto.randomUUID()}`];
+  const [first, head] = [crypto.randomUUID(), crypto.randomUUID()];
+  const request = { kind: "request", parts: [{ part_kind: "user-prompt", content: question }] };
+  const parts = [{ part_kind: "text", content: answer }];
+  const response = { kind: "response", parts, provider_response_id: responseId };
+  await client.append(id, `message:${first}`, { parent: null, message: request });
+  await client.append(id, `message:${head}`, { parent: first, message: response });
+  await client.append(id, "record", { conversation_id: name, head_id: head, scope, metadata: {} });
+  const attributes = { "gen_ai.response.id": responseId };
+  const texts = [question, answer];
+  await send(server.url, turnSpans({ service: "desk", session: name, user: tracedUser, texts, attributes }));
+  expect((await client.conversation(id)).twins).toEqual([`otel/desk/${name}`]);
+  await client.erase(id, "all");
+  return id;
+}
+
+test("the traces of a deleted chat go only if they name the user", async () => {
+  const team = await saveAndDelete("gone-team", "11");
+  await saveAndDelete("gone-own", "11", "11");
+  const request = { user: "11", allApplications: true };
+  for (const _ of ["first", "repeated"]) {
+    const { complete, gaps, stays } = await erasedBy(client, request);
+    expect([complete, gaps]).toEqual([false, [expect.stringContaining(`erase --conversation ${team}`)]]);
+    expect(Object.keys(stays)).toEqual(["otel/desk/gone-team"]);
+  }
+  expect([await left("gone-team"), await left("gone-own")]).toEqual([1, 0]);
+  expect(await erasedBy(client, { conversationId: team })).toMatchObject({ complete: true });
+  expect(await erasedBy(client, request)).toEqual({ complete: true, gaps: [], stays: {} });
+  expect(await left("gone-team")).toBe(0);
+});
+
+test("the traces of a deleted chat go with a scope that no team has by chance", async () => {
+  await saveAndDelete("gone-mail", "bo@example.com");
+  const request = { user: "bo@example.com", allApplications: true };
+  expect(await erasedBy(client, request)).toMatchObject({ complete: true });
+  expect(await left("gone-mail")).toBe(0);
 });
 
 test("a chat that names another user stays without a gap", async () => {

@@ -31,7 +31,7 @@ import {
 } from "../model/chat.ts";
 import { hasPassedOn, hasPassedOnWithoutLink } from "./passed-on.ts";
 import { planOf } from "./plan.ts";
-import { stayOfScope } from "./scoped-chats.ts";
+import { stayOfScope, staysOfDeletedScope } from "./scoped-chats.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Erasure, ListedChat } from "../model/port.ts";
 import { missingScopes } from "../model/scopes.ts";
@@ -74,8 +74,15 @@ export async function* chatsOfUser(
       rest.splice(0, chatsPerStep).map((chat) => () => listedChatOf(erasure, chat, user)),
     );
   const listedIds = new Set(listed.flatMap(({ id, twins }) => [id, ...twins]));
-  for await (const { id, sameName } of linkedChatsOf(erasure, user, listedIds))
-    yield await chatOf(erasure, id, [], sameName, await usesOf(erasure, sameName, [id]));
+  for await (const { id, sameName } of linkedChatsOf(erasure, user, listedIds)) {
+    const chat = await chatOf(erasure, id, [], sameName, await usesOf(erasure, sameName, [id]));
+    const stays = await staysOfDeletedScope(erasure.port, user, chat);
+    yield stays.length === 0 ? chat : await stayingChat(erasure, id, stays);
+  }
+}
+
+function stayingChat(erasure: Erasure, id: string, stays: readonly Stay[]): Promise<Chat> {
+  return chatOf(erasure, id, [], { namesakes: [], links: [], stays }, []);
 }
 
 async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: string): Promise<Chat> {
@@ -94,8 +101,7 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
   };
   const conversations = await lookUpLanes.all([id, ...twins].map((each) => () => conversationOf(each)));
   const scoped = await stayOfScope(port, user, conversations);
-  if (scoped !== undefined)
-    return await chatOf(erasure, id, [], { namesakes: [], links: [], stays: [scoped] }, []);
+  if (scoped !== undefined) return await stayingChat(erasure, id, [scoped]);
   const withoutSpared = ({ plan, ...rest }: ChatConversation): ChatConversation => {
     const otherUsers = (plan.otherUsers ?? []).filter(
       (other) => !(plan.keepsTraces && spared.has(digestOf(other))),

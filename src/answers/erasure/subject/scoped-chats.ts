@@ -7,7 +7,9 @@
 import { commandLine } from "../../../core/command-line.ts";
 import { stretchesOf } from "../../../readers/conversation-users.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
-import type { ChatConversation, Plan } from "../model/chat.ts";
+import { digestOf } from "../model/chat-link.ts";
+import type { Chat, ChatConversation, Plan } from "../model/chat.ts";
+import { usersIn } from "../model/conversation-users.ts";
 import type { Stay } from "../model/parts.ts";
 import type { ErasurePort } from "../model/port.ts";
 import { unlessFailed } from "../model/reads.ts";
@@ -25,16 +27,42 @@ export async function stayOfScope(
   const [only, second] = conversations.filter(({ users }) => users?.includes(user));
   if (isDistinctiveId(user) || only?.plan.source !== "pydantic-ai" || second !== undefined) return undefined;
   const { plan, users = [] } = only;
-  const isNamed = await unlessFailed(
-    port,
-    port.read((outlines) => namesUser(outlines, plan, user)),
-  );
-  if (isNamed === true) return undefined;
+  if (await isNamedIn(port, plan, user)) return undefined;
   const stay = { contextId: plan.id, why, isListed: true } as const;
   if (users.some((each) => each !== user)) return stay;
-  const command = commandLine(["converge-ledger", "erase", "--conversation", plan.id]);
-  const gap = `${plan.id} has the user's id only as its scope, and stays; keep it with --no-related, or erase it if it is the user's: ${command}`;
-  return { ...stay, gap };
+  return { ...stay, gap: gapOf(plan.id, "has the user's id only as its scope") };
+}
+
+/** Takes a chat that only its links lead to. They do not tell a scope from a user, so what is left of the chat must name the user itself. */
+export async function staysOfDeletedScope(
+  port: ErasurePort,
+  user: string,
+  { links, plans }: Chat,
+): Promise<Stay[]> {
+  const digest = digestOf(user);
+  const naming = links.flatMap((link) => link.conversations).filter(({ users }) => users.includes(digest));
+  const [first] = naming;
+  if (isDistinctiveId(user) || first === undefined || naming.some(({ source }) => source !== "pydantic-ai"))
+    return [];
+  for (const plan of plans) if (await isNamedIn(port, plan, user)) return [];
+  const fault = "was deleted, and may have had the user's id only as its scope";
+  const gap = gapOf(first.id, fault);
+  return plans.flatMap(({ id, source, parts }) => {
+    const left = parts.filter(({ isErased }) => isErased !== true).map(({ contextId }) => contextId);
+    const why = `is left of ${first.id}, which ${fault}`;
+    return (source === "otel" && left.length > 0 ? [id] : left).map((contextId) => ({ contextId, why, gap }));
+  });
+}
+
+function gapOf(id: string, fault: string): string {
+  const command = commandLine(["converge-ledger", "erase", "--conversation", id]);
+  return `${id} ${fault}; keep the chat with --no-related, or erase it if it is the user's: ${command}`;
+}
+
+async function isNamedIn(port: ErasurePort, plan: Plan, user: string): Promise<boolean> {
+  if (plan.source !== "pydantic-ai") return (await usersIn(port, plan)).includes(user);
+  const read = port.read((outlines) => namesUser(outlines, plan, user));
+  return (await unlessFailed(port, read)) === true;
 }
 
 /** The users of a stretch may have its scope too. */
