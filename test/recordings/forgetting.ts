@@ -86,13 +86,10 @@ async function forget(client: LedgerClient, { name, prefix, person, others }: Sc
   const { user, twins } = await client.conversation(person.id);
   // The thread is deleted first, as an adapter does it.
   if (twins.length > 0) await client.erase(person.id, "all");
-  // A gateway is an application of its own. MLflow's names nobody in its traces, which go only if they are reported and chosen.
+  // A gateway is an application of its own.
   const allApplications = name.startsWith("gateways.");
-  const also = name.startsWith("gateways.mlflow")
-    ? [...person.sample.keys()].filter((id) => id.includes("/traces/"))
-    : [];
   const subject = user ? { user, prefix, allApplications } : { conversationId: person.id };
-  const erased = await erasedBy(client, { ...subject, also });
+  const erased = await erasedBy(client, subject);
   expect(erased, name).toMatchObject({ complete: true, gaps: [] });
   expect(await entriesOf(person), name).toEqual([]);
   expect(await Array.fromAsync(others, entriesOf), name).toEqual(before);

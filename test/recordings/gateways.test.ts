@@ -57,6 +57,7 @@ describe.each(recordingFiles("gateways"))("$name", (file) => {
     const request = create(ListConversationsRequestSchema, { joinTwins: true });
     const { conversations: rows } = await listConversations(call, request);
     expect(rows).toHaveLength(totals.conversations);
+    expect(rows.map(({ user }) => user)).toEqual(rows.map(() => "user-42"));
     expect(sumOf(rows, ({ failures }) => failures)).toBe(sumOf(report.failures, ({ count }) => count));
     if (head.truth !== undefined) expect(totals.outcomes?.turns).toBe(turns.length);
   });

@@ -122,8 +122,14 @@ export function userOf(stored: TelemetryRecord): string | undefined {
 
 /** Returns the user whom a span has passed on to the provider, unless it names one of its own. */
 export function requestUserOf(span: TelemetryRecord): string | undefined {
-  const user = factText(span.attributes, "requestUser");
+  const user = factText(span.attributes, "requestUser") ?? userAtMlflowGateway(span.attributes);
   return user === undefined || user === "None" || userOf(span) !== undefined ? undefined : user;
+}
+
+/** The input of the gateway's span is the request. That of other spans has the arguments of any function. */
+function userAtMlflowGateway(attributes: JsonObject): string | undefined {
+  if (!("endpoint_id" in attributes && "endpoint_name" in attributes)) return undefined;
+  return idText(asObject(decodedAttribute(attributes, "mlflow.spanInputs"))["user"]);
 }
 
 function userInRunMetadata(attributes: JsonObject): string | undefined {
