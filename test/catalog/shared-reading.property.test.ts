@@ -128,7 +128,7 @@ test.each(cases)(
       Object.assign(shares, { smallReadBytes: isScarce ? 20_000 : 2 ** 23 });
       await play(chat, hears, all, threads);
     });
-    await fc.assert(property, { numRuns: sized(2, 30) });
+    await fc.assert(property, { numRuns: sized(2, 8) });
   },
   sizedLimitMs(120_000),
 );

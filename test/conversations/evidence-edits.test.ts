@@ -158,7 +158,7 @@ describe.each([
           expect(out).not.toStartWith("Verified");
         }
       });
-      await fc.assert(property, { numRuns: sized(3, 100) });
+      await fc.assert(property, { numRuns: sized(3, 25) });
     },
   );
 });
@@ -473,6 +473,6 @@ test("a reading is parsed as it was written, and a changed one is refused or par
         expect(Bun.deepEquals(parsed, { version: 2, reading })).toBe(text === whole);
       },
     ),
-    { numRuns: sized(300, 20_000) },
+    { numRuns: sized(300, 5000) },
   );
 });

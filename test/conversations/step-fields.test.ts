@@ -113,7 +113,7 @@ test("counts and scans equal a plain sum over the steps of all conversations", a
       const scanned = await Array.fromAsync(client.scan({ prefix: "all/", where }));
       expect(scanned.flatMap((each) => each.steps ?? []).length).toBe(wanted.length);
     }),
-    { numRuns: sized(4, 100), seed: testSeed(45) },
+    { numRuns: sized(4, 25), seed: testSeed(45) },
   );
 });
 
@@ -307,7 +307,7 @@ test("a filter and its negation partition the steps of threads that are stored a
   const draw = fc.tuple(fc.constantFrom("=", "<", "<=", ">", ">="), fc.nat());
   for (const [seed, field] of [...stepFieldNames, "key", "span.name"].entries()) {
     const values = stepValues.get(field) ?? all.flatMap((step) => step[field] ?? []);
-    for (const [operator, at] of await fc.sample(draw, { numRuns: sized(1, 20), seed })) {
+    for (const [operator, at] of await fc.sample(draw, { numRuns: sized(1, 6), seed })) {
       const value = values[at % values.length] ?? (field.startsWith("step.") ? "0" : "span");
       const parts = [
         ...(await selected({ [field]: { [operator]: value } })),

@@ -23,6 +23,9 @@ interface Scene {
   readonly others: readonly Copy[];
 }
 
+/** The copies have one user id, which each erasure looks up in all tenants. So a server's time grows with the square of their number. */
+export const recordingsOfServer: number = 16;
+
 const nameOf = ({ scenario, name }: RecordingFile): string => `${scenario}.${name}`;
 
 /** Returns the named recordings, and in the release tier one in `stride` of the others. The seed chooses among them. */

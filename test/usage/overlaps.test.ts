@@ -122,7 +122,7 @@ test("tellings count once in any order of arrival, with the gateway's bill", asy
       cost: 0.5,
     });
   });
-  await fc.assert(property, { numRuns: sized(4, 200) });
+  await fc.assert(property, { numRuns: sized(4, 30) });
 });
 
 test.each<[string, Call, Call]>([

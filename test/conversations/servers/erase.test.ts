@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startGuarded } from "../../access/guarded-server.ts";
 import { send } from "../../console/recorded-traces.ts";
-import { forgetRecordings, recordingsWith } from "../../recordings/forgetting.ts";
+import { forgetRecordings, recordingsOfServer, recordingsWith } from "../../recordings/forgetting.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startCliServer } from "../../support/cli-server.ts";
 import { filesWith } from "../../support/file-contents.ts";
@@ -19,14 +19,16 @@ import { cli, entriesWith, eraseBesideNeighbours, store } from "../erasing.ts";
 setDefaultTimeout((isReleaseTier ? 120 : 8) * patienceMs);
 
 test("no file has a word of an erased recording, and the others are whole", async () => {
-  await using server = await startServerProcess();
   const files = recordingsWith([
     "review.codex",
     "refunds.mastra",
     "ferry.claude-otel",
     "twins.openai-agents",
   ]);
-  await forgetRecordings(server.url, files, () => [server.data]);
+  for (const some of files.values().chunks(recordingsOfServer)) {
+    await using server = await startServerProcess();
+    await forgetRecordings(server.url, some, () => [server.data]);
+  }
 });
 
 test("no file has a word afterwards", async () => {

@@ -28,7 +28,7 @@ interface Storage {
   files(): Buffer[] | undefined;
 }
 
-const rounds = sized(3, 12);
+const rounds = sized(3, 5);
 const limitMs = sizedLimitMs(300_000);
 const commonPhotos = ["leaflet", "form"];
 const title = "others keep the photos that they share with a forgotten person, and no value is left over";

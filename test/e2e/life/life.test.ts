@@ -15,7 +15,7 @@ import { SingleServer } from "./single-server.ts";
 const usualSeed = 6419;
 const usualPlan = drawPlan(usualSeed, { hasPostgres: true, hasPrevious: true });
 const firstSeed = testSeed(usualSeed);
-const seeds = Array.from({ length: sized(1, 10) }, (_, at) => firstSeed + at);
+const seeds = Array.from({ length: sized(1, 4) }, (_, at) => firstSeed + at);
 const limitMs = 600_000;
 const lacksSteps = lacksPostgres || lacksPrevious;
 

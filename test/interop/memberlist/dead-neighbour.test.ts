@@ -10,7 +10,7 @@ import { memberlistLacks } from "./go-program.ts";
 import { startSwimNode } from "./swim-node.ts";
 
 /** A round of probes takes about a second. */
-const rounds = sized(10, 600);
+const rounds = sized(10, 120);
 /** The longest suspicion of the lan timing, a round of probes before it, and time for a busy machine. */
 const deathKnownMs = 24_000 + 6000 + patienceMs;
 

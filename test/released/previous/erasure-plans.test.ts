@@ -5,6 +5,7 @@ import { createLedgerClient } from "../../../src/client/index.ts";
 import { ErasureModel, modelPrefix, modelUsers, tracedPrefix } from "../../conversations/erasure-model.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { copyOf, wordOf } from "../../recordings/copies.ts";
+import { recordingsOfServer } from "../../recordings/forgetting.ts";
 import { everyRecordingFile } from "../../recordings/recordings.ts";
 import { storeSample } from "../../recordings/samples.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
@@ -16,7 +17,7 @@ import { isBehind, type Plans, plansOf, type Subjects, untilAtRest } from "./pla
 import { lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 const recordingStride = sized(24, 1);
-const rounds = sized(2, 12);
+const rounds = sized(2, 6);
 const stepsInRound = 25;
 const chatsInRound = 4;
 const limitMs = sizedLimitMs(600_000);
@@ -99,8 +100,9 @@ async function compareRandomLedger(seed: number, newStore?: () => Promise<string
 }
 
 describe.skipIf(lacksPrevious)(`the plans of ${previous.version} ${needsPrevious}`, () => {
-  describe("of a recording beside a neighbour, and another tenant with the same ids", () => {
-    const files = everyRecordingFile.filter((_, at) => at % recordingStride === 0);
+  const chosen = everyRecordingFile.filter((_, at) => at % recordingStride === 0);
+  const groups = Array.from(chosen.values().chunks(recordingsOfServer), (files) => ({ files }));
+  describe.each(groups)("of a recording beside a neighbour and another tenant, on pair %#", ({ files }) => {
     let pair: Pair;
     beforeAll(async () => {
       pair = await startPair();

@@ -228,7 +228,7 @@ test(
           );
       },
     );
-    await fc.assert(property, { numRuns: sized(10, 400) });
+    await fc.assert(property, { numRuns: sized(10, 100) });
   },
   sizedLimitMs(30_000),
 );

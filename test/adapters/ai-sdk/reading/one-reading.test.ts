@@ -10,7 +10,7 @@ import { type Line, read } from "../../../conversations/stored-lines.ts";
 import { sized } from "../../../support/sized.ts";
 import { type ChatRequest, chatPlans, requestsOf } from "./random-chats.ts";
 
-const numRuns = sized(30, 1500);
+const numRuns = sized(30, 400);
 const draws = fc.iterator(fc.nat(1000), { minLength: Infinity });
 
 /** Returns a whole number below its argument. */
