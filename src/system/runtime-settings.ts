@@ -6,6 +6,7 @@
  */
 
 import { statSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { ampleMemoryBytes } from "../core/memory-shares.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
 
@@ -17,6 +18,8 @@ const heapSettings = {
   // Collect when a heap has grown by three tenths. By default it may double, and triple on a machine with 16 GiB or more.
   BUN_JSC_smallHeapGrowthFactor: "1.3",
   BUN_JSC_heapGrowthMaxIncrease: "0.3",
+  // No heap is collected below this size. With the default of 8 MiB, a reading thread would collect 20 times a second.
+  BUN_JSC_largeHeapSize: `${32 * 2 ** 20}`,
   // With that growth, the default of a third would make every collection a full one.
   BUN_JSC_minEdenToOldGenerationRatio: "0.18",
   // By default a further thread prepares pages for the heap, and competes with appends for the cores.
@@ -36,7 +39,16 @@ const compilerSettings = {
   BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
 } as const;
 
-export const runtimeSettings: Readonly<Record<string, string>> = { ...heapSettings, ...compilerSettings };
+/** By default a collection takes all cores, up to eight. Its helpers have the normal priority, also when they help a background thread. */
+export function markingThreads(cores: number): number {
+  return Math.min(8, Math.max(1, cores - 1));
+}
+
+export const runtimeSettings: Readonly<Record<string, string>> = {
+  ...heapSettings,
+  ...compilerSettings,
+  BUN_JSC_numberOfGCMarkers: `${markingThreads(availableParallelism())}`,
+};
 
 export interface Start {
   readonly env: Readonly<Record<string, string | undefined>>;

@@ -4,7 +4,7 @@ import { describe, expect, test } from "bun:test";
 import { readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ampleMemoryBytes } from "../../src/core/memory-shares.ts";
-import { lackingRuntimeSettings, runtimeSettings } from "../../src/system/runtime-settings.ts";
+import { lackingRuntimeSettings, markingThreads, runtimeSettings } from "../../src/system/runtime-settings.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { compilerSettings, startServerProcess } from "../support/server-process.ts";
@@ -32,6 +32,10 @@ test.each([
   ["all of them, as after the restart", { env: runtimeSettings }, false],
 ])("lackingRuntimeSettings() with %s", (_, start, wants) => {
   expect(lackingRuntimeSettings({ ...usual, ...start }) !== undefined).toBe(wants);
+});
+
+test("a collection leaves a core to appends", () => {
+  expect([1, 2, 4, 64].map(markingThreads)).toEqual([1, 1, 3, 8]);
 });
 
 test("another threshold of the compiler stays, and the other settings are added", () => {

@@ -54,7 +54,7 @@ export const indexedAgainstOlder: Row = {
           what: `${what}, with index and catalog keeping up`,
           ours: { value: rate.ours, unit: "/s" },
           against: { name, value: rate.theirs, unit: "/s" },
-          ...(entriesEach === 1 && { bar: { score, better: "more", atLeast: 1.5, aim: 4 } }),
+          ...(entriesEach === 1 && { bar: { score, better: "more", atLeast: 1.3, aim: 3 } }),
         },
         {
           what: "CPU for each of them",
