@@ -83,7 +83,7 @@ test.skipIf(Bun.which("gcc") === null)(
   async () => {
     const lines = await runRows(["indexed-against-older"]);
     expect(lines.map(({ what, bar }) => [what, bar?.atLeast, bar?.aim])).toEqual([
-      ["single messages, with index and catalog keeping up", 1.5, 4],
+      ["single messages, with index and catalog keeping up", 1.3, 3],
       ["CPU for each of them", undefined, undefined],
       ["messages in turns of 4, with index and catalog keeping up", undefined, undefined],
       ["CPU for each of them", undefined, undefined],

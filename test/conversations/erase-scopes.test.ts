@@ -46,38 +46,57 @@ test.each(["7", "sales"])("a chat with only the scope %s stays, and the erasure 
   expect(await left(`team-${user}`)).toBe(0);
 });
 
+interface Users {
+  readonly stored?: string;
+  readonly traced?: string;
+}
+
 /** Stores and traces a chat, and deletes the stored half as the adapter does. Returns the id of that half. */
-async function saveAndDelete(name: string, scope: string, tracedUser?: string): Promise<string> {
+async function saveAndDelete(name: string, scope: string, users: Users = {}): Promise<string> {
   const id = `pydantic/conversations/${name}`;
   const [question, answer, responseId] = [`about ${name}`, "Noted.", `resp_${crypto.randomUUID()}`];
   const [first, head] = [crypto.randomUUID(), crypto.randomUUID()];
   const request = { kind: "request", parts: [{ part_kind: "user-prompt", content: question }] };
   const parts = [{ part_kind: "text", content: answer }];
   const response = { kind: "response", parts, provider_response_id: responseId };
+  const metadata = users.stored === undefined ? {} : { user_id: users.stored };
   await client.append(id, `message:${first}`, { parent: null, message: request });
   await client.append(id, `message:${head}`, { parent: first, message: response });
-  await client.append(id, "record", { conversation_id: name, head_id: head, scope, metadata: {} });
+  await client.append(id, "record", { conversation_id: name, head_id: head, scope, metadata });
   const attributes = { "gen_ai.response.id": responseId };
   const texts = [question, answer];
-  await send(server.url, turnSpans({ service: "desk", session: name, user: tracedUser, texts, attributes }));
+  await send(
+    server.url,
+    turnSpans({ service: "desk", session: name, user: users.traced, texts, attributes }),
+  );
   expect((await client.conversation(id)).twins).toEqual([`otel/desk/${name}`]);
   await client.erase(id, "all");
   return id;
 }
 
-test("the traces of a deleted chat go only if they name the user", async () => {
+test("the traces of a deleted chat stay if only its scope has named the user", async () => {
   const team = await saveAndDelete("gone-team", "11");
-  await saveAndDelete("gone-own", "11", "11");
+  await saveAndDelete("gone-traced", "11", { traced: "11" });
+  await saveAndDelete("gone-stored", "11", { stored: "11" });
+  await saveAndDelete("gone-other", "11", { stored: "12" });
   const request = { user: "11", allApplications: true };
   for (const _ of ["first", "repeated"]) {
     const { complete, gaps, stays } = await erasedBy(client, request);
     expect([complete, gaps]).toEqual([false, [expect.stringContaining(`erase --conversation ${team}`)]]);
     expect(Object.keys(stays)).toEqual(["otel/desk/gone-team"]);
   }
-  expect([await left("gone-team"), await left("gone-own")]).toEqual([1, 0]);
+  const names = ["gone-team", "gone-traced", "gone-stored", "gone-other"];
+  expect(await Array.fromAsync(names, (name) => left(name))).toEqual([1, 0, 0, 1]);
   expect(await erasedBy(client, { conversationId: team })).toMatchObject({ complete: true });
   expect(await erasedBy(client, request)).toEqual({ complete: true, gaps: [], stays: {} });
   expect(await left("gone-team")).toBe(0);
+});
+
+test("no command names a deleted chat whose id another user has today", async () => {
+  await saveAndDelete("reused", "13");
+  await save("reused", "14", "14");
+  const { complete, stays } = await erasedBy(client, { user: "13", allApplications: true });
+  expect([complete, Object.keys(stays), await left("reused")]).toEqual([true, ["otel/desk/reused"], 2]);
 });
 
 test("the traces of a deleted chat go with a scope that no team has by chance", async () => {

@@ -307,7 +307,7 @@ test("a filter and its negation partition the steps of threads that are stored a
   const draw = fc.tuple(fc.constantFrom("=", "<", "<=", ">", ">="), fc.nat());
   for (const [seed, field] of [...stepFieldNames, "key", "span.name"].entries()) {
     const values = stepValues.get(field) ?? all.flatMap((step) => step[field] ?? []);
-    for (const [operator, at] of await fc.sample(draw, { numRuns: sized(1, 6), seed })) {
+    for (const [operator, at] of await fc.sample(draw, { numRuns: sized(1, 20), seed })) {
       const value = values[at % values.length] ?? (field.startsWith("step.") ? "0" : "span");
       const parts = [
         ...(await selected({ [field]: { [operator]: value } })),

@@ -4,7 +4,11 @@ import { describe, expect, test } from "bun:test";
 import { readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ampleMemoryBytes } from "../../src/core/memory-shares.ts";
-import { lackingRuntimeSettings, markingThreads, runtimeSettings } from "../../src/system/runtime-settings.ts";
+import {
+  lackingRuntimeSettings,
+  markingThreads,
+  runtimeSettings,
+} from "../../src/system/runtime-settings.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { compilerSettings, startServerProcess } from "../support/server-process.ts";

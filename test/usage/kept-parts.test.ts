@@ -107,7 +107,7 @@ function randomQuestion({ month, random }: Setting): Partial<UsageRequest> {
   };
 }
 
-test.each(Array.from({ length: sized(2, 12) }, (_, seed) => seed))(
+test.each(Array.from({ length: sized(2, 30) }, (_, seed) => seed))(
   "a repeated report equals a fresh one after random changes, seed %d",
   async (seed) => {
     const setting = settingOf(seed);

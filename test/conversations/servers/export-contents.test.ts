@@ -41,7 +41,6 @@ function withUser({ id, word, sample }: Copy): Sample {
 }
 
 const tracedWithoutUser = [
-  "gateways.mlflow",
   "invoice.instructor+langfuse",
   "orders.adk",
   "orders.adk+schema-1",
@@ -54,7 +53,7 @@ const files = recordingsWith([
   "refunds.mastra",
 ]).filter(({ scenario, setup }) => !tracedWithoutUser.includes(`${scenario}.${setup}`));
 /** A gateway that names the user in traces of its own is a second application. */
-const inTwoApplications = /^gateways\.litellm.*\+apart/;
+const inTwoApplications = /^gateways\..*\+apart/;
 test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))(
   "%s has the messages that show has, once",
   async (name, file) => {

@@ -100,7 +100,10 @@ async function compareRandomLedger(seed: number, newStore?: () => Promise<string
 }
 
 describe.skipIf(lacksPrevious)(`the plans of ${previous.version} ${needsPrevious}`, () => {
-  const chosen = everyRecordingFile.filter((_, at) => at % recordingStride === 0);
+  // Only this checkout reads the user in the own traces of MLflow's gateway.
+  const chosen = everyRecordingFile.filter(
+    ({ name }, at) => at % recordingStride === 0 && name !== "mlflow+apart",
+  );
   const groups = Array.from(chosen.values().chunks(recordingsOfServer), (files) => ({ files }));
   describe.each(groups)("of a recording beside a neighbour and another tenant, on pair %#", ({ files }) => {
     let pair: Pair;

@@ -18,6 +18,7 @@ import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import type { LateRecordParts } from "../../../record/erasure/late-record-parts.ts";
 import type { ScanPool } from "../../scan/scan-pool.ts";
 import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
+import { isFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import { conversationIdOf } from "../../../readers/members.ts";
 import { isDamage } from "../late/pages.ts";
 import { doubtfulOf, oppositesOf } from "./namesakes.ts";
@@ -28,10 +29,13 @@ import {
   isTraced,
   namesUser,
   type ChatLink,
+  type LinkedConversation,
   randomIdMarksOf,
   type StoredLink,
   usersOfLink,
 } from "../model/chat-link.ts";
+import { namesUserItself } from "../model/conversation-users.ts";
+import { isDistinctiveId } from "../stores/item-owner.ts";
 
 export interface LinkParts extends LateRecordParts {
   readonly ledger: LedgerApi;
@@ -110,9 +114,9 @@ export class LinkRecorder {
       (other) => !rows.includes(other) && !doubtful.has(other),
     );
     const atMs = Number(this.#parts.clock.nowNs()) / 1e6;
-    const conversations = await Array.fromAsync(rows, async ({ id, source, users }) => {
-      const { head } = await this.#parts.ledger.describe(id);
-      return { id, source, size: head.latest, users: users.map(digestOf) };
+    const conversations = await Array.fromAsync(rows, async (each) => {
+      const { head } = await this.#parts.ledger.describe(each.id);
+      return { id: each.id, source: each.source, size: head.latest, ...(await this.#usersOf(each)) };
     });
     const earlier = (await this.store.named(row.id)).filter((link) =>
       conversations.some((each) => hasConversation(link, each.id)),
@@ -129,6 +133,22 @@ export class LinkRecorder {
       unrelated: namesakes && unrelated.map(({ id }) => id),
       ...(stored === undefined ? { marks: [] } : marksOf(stored, earlier)),
     });
+  }
+
+  /** A scope that may be a team's is left out beside a user, and marked otherwise. */
+  async #usersOf(row: Row): Promise<Pick<LinkedConversation, "users" | "hasOnlyScope">> {
+    const { source, members, users } = row;
+    if (source !== "pydantic-ai" || users.every(isDistinctiveId)) return { users: users.map(digestOf) };
+    using call = this.#openCall();
+    using port = new LedgerPort(call);
+    const contextIds = members.filter((id) => !isFeedbackContext(id));
+    const named: string[] = [];
+    for (const user of users)
+      if (isDistinctiveId(user) || (await namesUserItself(port.outlines(), contextIds, user)))
+        named.push(user);
+    return named.length > 0
+      ? { users: named.map(digestOf) }
+      : { users: users.map(digestOf), hasOnlyScope: true };
   }
 
   /** Returns undefined if there is no catalog, and the ledger is large. */

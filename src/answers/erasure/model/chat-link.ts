@@ -17,6 +17,8 @@ export interface LinkedConversation {
   readonly size: number;
   /** As `digestOf` returns them. */
   readonly users: readonly string[];
+  /** Set if these are only a `scope` of Pydantic AI, which a team may have too. */
+  readonly hasOnlyScope?: true;
 }
 
 /** A chat just before the erasure of a conversation. */

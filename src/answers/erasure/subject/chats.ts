@@ -75,9 +75,10 @@ export async function* chatsOfUser(
     );
   const listedIds = new Set(listed.flatMap(({ id, twins }) => [id, ...twins]));
   for await (const { id, sameName } of linkedChatsOf(erasure, user, listedIds)) {
-    const chat = await chatOf(erasure, id, [], sameName, await usesOf(erasure, sameName, [id]));
-    const stays = await staysOfDeletedScope(erasure.port, user, chat);
-    yield stays.length === 0 ? chat : await stayingChat(erasure, id, stays);
+    const uses = await usesOf(erasure, sameName, [id]);
+    const chat = await chatOf(erasure, id, [], sameName, uses);
+    const stays = await staysOfDeletedScope(erasure.port, user, chat, uses);
+    yield stays.length === 0 ? chat : await stayingChat(erasure, id, [...stays, ...chat.stays]);
   }
 }
 

@@ -5,11 +5,10 @@
  */
 
 import { commandLine } from "../../../core/command-line.ts";
-import { stretchesOf } from "../../../readers/conversation-users.ts";
-import type { ConversationPort } from "../../../readers/conversation.ts";
+import type { IdUse } from "../links/id-uses.ts";
 import { digestOf } from "../model/chat-link.ts";
 import type { Chat, ChatConversation, Plan } from "../model/chat.ts";
-import { usersIn } from "../model/conversation-users.ts";
+import { namesUserItself, usersIn } from "../model/conversation-users.ts";
 import type { Stay } from "../model/parts.ts";
 import type { ErasurePort } from "../model/port.ts";
 import { unlessFailed } from "../model/reads.ts";
@@ -33,24 +32,30 @@ export async function stayOfScope(
   return { ...stay, gap: gapOf(plan.id, "has the user's id only as its scope") };
 }
 
-/** Takes a chat that only its links lead to. They do not tell a scope from a user, so what is left of the chat must name the user itself. */
+/** Takes a chat that only its links lead to. Returns what is left of it, if only a scope that may be another's has named the user. */
 export async function staysOfDeletedScope(
   port: ErasurePort,
   user: string,
   { links, plans }: Chat,
+  uses: readonly IdUse[],
 ): Promise<Stay[]> {
   const digest = digestOf(user);
   const naming = links.flatMap((link) => link.conversations).filter(({ users }) => users.includes(digest));
   const [first] = naming;
-  if (isDistinctiveId(user) || first === undefined || naming.some(({ source }) => source !== "pydantic-ai"))
-    return [];
+  if (first === undefined || naming.some(({ hasOnlyScope }) => hasOnlyScope !== true)) return [];
   for (const plan of plans) if (await isNamedIn(port, plan, user)) return [];
-  const fault = "was deleted, and may have had the user's id only as its scope";
-  const gap = gapOf(first.id, fault);
+  const fault = "was deleted, and had the user's id only as its scope";
+  const why = `is left of ${first.id}, which ${fault}`;
+  // The command would take the chat that has the id today.
+  const reason = uses.some(({ stored }) => stored === "reused")
+    ? { why }
+    : { why, gap: gapOf(first.id, fault) };
   return plans.flatMap(({ id, source, parts }) => {
     const left = parts.filter(({ isErased }) => isErased !== true).map(({ contextId }) => contextId);
-    const why = `is left of ${first.id}, which ${fault}`;
-    return (source === "otel" && left.length > 0 ? [id] : left).map((contextId) => ({ contextId, why, gap }));
+    return (source === "otel" && left.length > 0 ? [id] : left).map((contextId) => ({
+      contextId,
+      ...reason,
+    }));
   });
 }
 
@@ -61,17 +66,9 @@ function gapOf(id: string, fault: string): string {
 
 async function isNamedIn(port: ErasurePort, plan: Plan, user: string): Promise<boolean> {
   if (plan.source !== "pydantic-ai") return (await usersIn(port, plan)).includes(user);
-  const read = port.read((outlines) => namesUser(outlines, plan, user));
+  const contextIds = plan.parts.flatMap(({ contextId, ranges, role, isWithheld }) =>
+    ranges !== undefined || role === "feedback" || isWithheld === true ? [] : contextId,
+  );
+  const read = port.read((outlines) => namesUserItself(outlines, contextIds, user));
   return (await unlessFailed(port, read)) === true;
-}
-
-/** The users of a stretch may have its scope too. */
-async function namesUser(outlines: ConversationPort, { parts }: Plan, user: string): Promise<boolean> {
-  for (const { contextId, ranges, role, isWithheld } of parts) {
-    if (ranges !== undefined || role === "feedback" || isWithheld === true) continue;
-    for await (const { users, userEntries = [], owner } of stretchesOf(outlines, contextId, "pydantic-ai"))
-      if (owner === user ? userEntries.some((entry) => entry.user === user) : users.includes(user))
-        return true;
-  }
-  return false;
 }
