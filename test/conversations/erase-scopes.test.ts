@@ -70,7 +70,7 @@ async function saveAndDelete(name: string, scope: string, users: Users = {}): Pr
     turnSpans({ service: "desk", session: name, user: users.traced, texts, attributes }),
   );
   expect((await client.conversation(id)).twins).toEqual([`otel/desk/${name}`]);
-  await client.erase(id, "all");
+  await client.erase(id, { from: 1n, to: 3n });
   return id;
 }
 
@@ -90,6 +90,12 @@ test("the traces of a deleted chat stay if only its scope has named the user", a
   expect(await erasedBy(client, { conversationId: team })).toMatchObject({ complete: true });
   expect(await erasedBy(client, request)).toEqual({ complete: true, gaps: [], stays: {} });
   expect(await left("gone-team")).toBe(0);
+});
+
+test("a deleted chat of which nothing is left is no gap", async () => {
+  await client.erase(await save("untraced", "15"), { from: 1n, to: 2n });
+  const request = { user: "15", allApplications: true };
+  expect(await erasedBy(client, request)).toEqual({ complete: true, gaps: [], stays: {} });
 });
 
 test("no command names a deleted chat whose id another user has today", async () => {

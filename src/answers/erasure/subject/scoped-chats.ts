@@ -14,8 +14,7 @@ import type { ErasurePort } from "../model/port.ts";
 import { unlessFailed } from "../model/reads.ts";
 import { isDistinctiveId } from "../stores/item-owner.ts";
 
-const why =
-  "has the user's id only as its scope, which may be a team's; erase it by its id if it is the user's";
+const onlyScope = "the user's id only as its scope, which may be a team's";
 
 /** Takes the conversations of a listed chat. Returns undefined unless only a scope that may be another's leads to it. */
 export async function stayOfScope(
@@ -27,9 +26,10 @@ export async function stayOfScope(
   if (isDistinctiveId(user) || only?.plan.source !== "pydantic-ai" || second !== undefined) return undefined;
   const { plan, users = [] } = only;
   if (await isNamedIn(port, plan, user)) return undefined;
+  const why = `has ${onlyScope}; erase it by its id if it is the user's`;
   const stay = { contextId: plan.id, why, isListed: true } as const;
   if (users.some((each) => each !== user)) return stay;
-  return { ...stay, gap: gapOf(plan.id, "has the user's id only as its scope") };
+  return { ...stay, gap: gapOf(plan.id, `has ${onlyScope}`) };
 }
 
 /** Takes a chat that only its links lead to. Returns what is left of it, if only a scope that may be another's has named the user. */
@@ -44,19 +44,18 @@ export async function staysOfDeletedScope(
   const [first] = naming;
   if (first === undefined || naming.some(({ hasOnlyScope }) => hasOnlyScope !== true)) return [];
   for (const plan of plans) if (await isNamedIn(port, plan, user)) return [];
-  const fault = "was deleted, and had the user's id only as its scope";
-  const why = `is left of ${first.id}, which ${fault}`;
+  const why = `belongs to the deleted chat ${first.id}, which had ${onlyScope}`;
+  const gap = gapOf(first.id, `was deleted, but its traces or runs stay; it had ${onlyScope}`);
   // The command would take the chat that has the id today.
-  const reason = uses.some(({ stored }) => stored === "reused")
-    ? { why }
-    : { why, gap: gapOf(first.id, fault) };
-  return plans.flatMap(({ id, source, parts }) => {
-    const left = parts.filter(({ isErased }) => isErased !== true).map(({ contextId }) => contextId);
-    return (source === "otel" && left.length > 0 ? [id] : left).map((contextId) => ({
-      contextId,
-      ...reason,
-    }));
-  });
+  const reason = uses.some(({ stored }) => stored === "reused") ? { why } : { why, gap };
+  return plans.flatMap(leftOf).map((contextId) => ({ contextId, ...reason }));
+}
+
+/** Traces go by their conversation's id. The store deletes by a range, so its main context keeps only the record of that. */
+function leftOf({ id, source, parts }: Plan): string[] {
+  const left = parts.filter(({ isErased }) => isErased !== true);
+  if (source === "otel") return left.length > 0 ? [id] : [];
+  return left.flatMap(({ role, contextId }) => (role === "main" ? [] : contextId));
 }
 
 function gapOf(id: string, fault: string): string {
