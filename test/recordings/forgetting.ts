@@ -23,7 +23,7 @@ interface Scene {
   readonly others: readonly Copy[];
 }
 
-/** The copies have one user id, which each erasure looks up in all tenants. So a server's time grows with the square of their number. */
+/** An erasure takes seconds on a server that has the copies of all recordings. */
 export const recordingsOfServer: number = 16;
 
 const nameOf = ({ scenario, name }: RecordingFile): string => `${scenario}.${name}`;

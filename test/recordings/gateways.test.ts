@@ -4,6 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
 import { listConversations } from "../../src/answers/list.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { requestUserOf } from "../../src/readers/formats/otel/span.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "../conversations/contexts-port.ts";
@@ -27,6 +28,14 @@ function costOf({ model = "", input, cached = 0, output }: TrueModelCall): numbe
 function sumOf<Item>(items: readonly Item[], valueOf: (item: Item) => number): number {
   return items.reduce((sum, item) => sum + valueOf(item), 0);
 }
+
+test("`user` in an input of MLflow counts only at its gateway", () => {
+  const input = { "mlflow.spanInputs": '{"user": "ann"}' };
+  const users = [{ ...input, endpoint_id: "e-1", endpoint_name: "support" }, input].map((attributes) =>
+    requestUserOf({ record: {}, attributes, resourceAttributes: {} }),
+  );
+  expect(users).toEqual(["ann", undefined]);
+});
 
 describe.each(recordingFiles("gateways"))("$name", (file) => {
   const { head, contexts } = loadRecording<{ log?: Log }>(file);
