@@ -5,11 +5,9 @@ import type { Metric } from "../data.ts";
  * median is worse by more than a tenth. Run `--render` after a change.
  */
 export const lossExplanations: Partial<Record<Metric, string>> = {
-  agentTotal500: "This is a single sample. A repetition on the same day gave a ratio of 0.87.",
-  spanCpuRate:
-    "A repetition gave a ratio of 0.93, probably from reading more of each span. Why this run lost more is not known.",
+  costQuestion:
+    "Every row is priced from the steps that the usage report would select, so that the two agree. That selection explains about a third of the loss; the rest is not known.",
   firstUsage:
-    "The first report after a start or an erasure also builds the parts that later reports use again. The second report pays that back.",
-  emptyStart:
-    "On Linux with 4 GiB or more, `serve` executes itself once more to set up the garbage collector, which takes about 25 ms.",
+    "Each step passes the filters that the report shares with the list, and the tests for calls that count elsewhere. A repetition gave a ratio of 1.22.",
+  monthSum: "A repetition gave a ratio of 0.85.",
 };
