@@ -9,5 +9,6 @@ export const lossExplanations: Partial<Record<Metric, string>> = {
     "Every row is priced from the steps that the usage report would select, so that the two agree. That selection explains about a third of the loss; the rest is not known.",
   firstUsage:
     "Each step passes the filters that the report shares with the list, and the tests for calls that count elsewhere. A repetition gave a ratio of 1.22.",
+  tokensInMonth: "A repetition gave a ratio of 1.26. The cause is not known.",
   monthSum: "A repetition gave a ratio of 0.85.",
 };
